@@ -128,17 +128,19 @@ final class StripeFetch {
         }
     }
 
+    /** The timer ends with the fetch: else it would keep the blocks for three times as long as they took to come. */
     private void hedge() {
-        CompletableFuture.delayedExecutor(scores.hedgeNanos(), TimeUnit.NANOSECONDS)
-                .execute(() -> {
-                    boolean more;
-                    synchronized (this) {
-                        more = !result.isDone() && !waiting.isEmpty();
-                    }
-                    if (more) {
+        CompletableFuture<?> unused = result.handle((complete, failure) -> false)
+                .completeOnTimeout(true, scores.hedgeNanos(), TimeUnit.NANOSECONDS)
+                .thenAccept(isLate -> {
+                    if (isLate && hasMore()) {
                         askNext();
                         hedge();
                     }
                 });
+    }
+
+    private synchronized boolean hasMore() {
+        return !waiting.isEmpty();
     }
 }

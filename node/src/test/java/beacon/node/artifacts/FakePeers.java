@@ -42,6 +42,9 @@ final class FakePeers implements BlockPeers {
     /** Asked before each block that is placed, with the number of blocks placed so far; true: the node dies. */
     Predicate<Placing> killing = placing -> false;
 
+    /** Blocks come when it is done. */
+    CompletableFuture<Void> late = CompletableFuture.completedFuture(null);
+
     private final AtomicInteger placings = new AtomicInteger();
 
     record Placing(PeerId node, int number) {}
@@ -90,7 +93,7 @@ final class FakePeers implements BlockPeers {
         if (dead.contains(node) || bytes == null) {
             return CompletableFuture.failedFuture(new IllegalStateException("found no block"));
         }
-        return CompletableFuture.completedFuture(bytes);
+        return late.thenApply(now -> bytes);
     }
 
     @Override
