@@ -43,9 +43,7 @@ final class OutputFile {
         Path place = Files.exists(named) ? named.toRealPath() : named;
         try (PartialResult fresh = new PartialResult(place)) {
             try (DurableFile file = new DurableFile(fresh.path())) {
-                OutputStream buffered = new BufferedOutputStream(file, BUFFER_BYTES);
-                writing.to(buffered);
-                buffered.flush();
+                writing.to(file);
                 file.force();
             }
             Files.move(fresh.path(), place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
