@@ -8,7 +8,7 @@ import java.util.Deque;
  * collector has to do. Belongs to one thread.
  */
 public final class StripeCells {
-    private static final int MOST_SPARE = 4;
+    private static final int MOST_SPARE = 6;
 
     private final int shards;
     private final int cellBytes;

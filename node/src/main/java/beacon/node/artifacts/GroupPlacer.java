@@ -9,6 +9,7 @@ import beacon.model.Cid;
 import beacon.node.artifacts.ArtifactException.Reason;
 import beacon.node.artifacts.Pin.PinnedGroup;
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -22,13 +23,11 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the stripes of one group to the nodes of its columns. While two stripes are on their way, one to disks and one to
- * nodes, the next one may be made. When a node fails, its column goes to another one: what was placed of it before is made
+ * Brings the stripes of one group to the nodes of its columns. While those of the {@link SendWindow} are on their
+ * way, the next one may be made. When a node fails, its column goes to another one: what was placed of it before is made
  * again from the other columns, so that nothing older than that has to be kept. Belongs to one thread.
  */
 final class GroupPlacer {
-    private static final int MOST_SENT = 2;
-
     private final BlockPeers peers;
     private final Allocation allocation;
     private final Coding coding;
@@ -37,6 +36,7 @@ final class GroupPlacer {
     private final @Nullable PeerId[] nodes;
     private final List<List<Cid>> listed = new ArrayList<>();
     private final Deque<Sent> sent = new ArrayDeque<>();
+    private int window = SendWindow.LEAST;
     private long columnBytes;
 
     /**
@@ -48,7 +48,11 @@ final class GroupPlacer {
      * @param placed told when nobody reads the blocks any more
      */
     private record Sent(
-            List<Block> blocks, Map<Integer, CompletableFuture<Void>> underway, int columns, Runnable placed) {}
+            List<Block> blocks,
+            Map<Integer, CompletableFuture<Void>> underway,
+            int columns,
+            Runnable placed,
+            long sinceNanos) {}
 
     /**
      * A group.
@@ -104,14 +108,14 @@ final class GroupPlacer {
     }
 
     /**
-     * Takes the next stripe. Returns when the last but one before it is where it belongs.
+     * Takes the next stripe. Waits until the window has room for it.
      *
      * @param blocks of each column; of copies the one
      * @param placed run when all nodes have their blocks and nobody reads these any more; never when a node failed, since
      *     then nobody knows what still reads them
      */
     void stripe(List<Block> blocks, Runnable placed) {
-        if (sent.size() == MOST_SENT) {
+        while (sent.size() >= window) {
             settle();
         }
         for (int i = 0; i < listed.size(); i++) {
@@ -119,7 +123,7 @@ final class GroupPlacer {
         }
         columnBytes += blocks.get(0).bytes().size();
         Map<Integer, PeerId> live = live();
-        Sent next = new Sent(blocks, new LinkedHashMap<>(), live.size(), placed);
+        Sent next = new Sent(blocks, new LinkedHashMap<>(), live.size(), placed, System.nanoTime());
         sent.addLast(next);
         live.forEach((column, node) -> {
             Block block = blocks.get(listOf(column));
@@ -138,6 +142,8 @@ final class GroupPlacer {
         Sent oldest = sent.getFirst();
         oldest.underway()
                 .forEach((column, placing) -> failureOf(placing).ifPresent(cause -> failures.put(column, cause)));
+        long stripeBytes = (long) oldest.blocks().get(0).bytes().size() * coding.columns();
+        window = SendWindow.after(stripeBytes, Duration.ofNanos(System.nanoTime() - oldest.sinceNanos()));
         failures.forEach((column, cause) -> {
             PeerId node = nodes[column];
             if (node != null) {
