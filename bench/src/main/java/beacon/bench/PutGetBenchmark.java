@@ -2,6 +2,7 @@ package beacon.bench;
 
 import beacon.keys.Entropy;
 import beacon.keys.vault.SystemEntropy;
+import beacon.node.artifacts.CellHash;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,6 +55,7 @@ final class PutGetBenchmark {
         Map<String, Object> conditions = new LinkedHashMap<>(Conditions.of(settings, directory));
         conditions.put("file_bytes", size);
         conditions.put("coding", "10+4");
+        conditions.put("cell_hash", CellHash.quickest().name());
         conditions.put("fsync", true);
         conditions.put(
                 "processes",

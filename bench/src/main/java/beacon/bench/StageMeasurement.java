@@ -1,7 +1,6 @@
 package beacon.bench;
 
 import beacon.dht.artifact.Coding;
-import beacon.dht.blockstore.BlockHash;
 import beacon.dht.erasure.ReedSolomon;
 import beacon.dht.erasure.StripeCells;
 import beacon.dht.erasure.StripeEncoder;
@@ -10,6 +9,7 @@ import beacon.keys.envelope.FileKey;
 import beacon.keys.envelope.PayloadReader;
 import beacon.keys.envelope.PayloadWriter;
 import beacon.model.Cid;
+import beacon.node.artifacts.CellHash;
 import beacon.node.cli.DurableFile;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -117,7 +117,7 @@ final class StageMeasurement implements AutoCloseable {
         ByteString bytes = UnsafeByteOperations.unsafeWrap(block);
         Parallel.run(threads, number -> {
             for (long i = number; i < blocks; i += threads) {
-                Cid unused = BlockHash.blake3(Cid.RAW, bytes);
+                Cid unused = CellHash.quickest().id(bytes);
             }
         });
     }

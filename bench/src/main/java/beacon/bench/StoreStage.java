@@ -1,11 +1,11 @@
 package beacon.bench;
 
 import beacon.dht.artifact.Coding;
-import beacon.dht.blockstore.BlockHash;
 import beacon.dht.blockstore.BlockLimits;
 import beacon.dht.blockstore.PutOutcome;
 import beacon.dht.blockstore.file.FileBlockstore;
 import beacon.model.Cid;
+import beacon.node.artifacts.CellHash;
 import beacon.node.views.Directories;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -43,7 +43,7 @@ final class StoreStage implements AutoCloseable {
                     (cid, size) -> {}));
             List<Cid> cids = new ArrayList<>();
             for (long stripe = 0; stripe < stripes; stripe++) {
-                cids.add(BlockHash.blake3(Cid.RAW, numbered(block.clone(), column, stripe)));
+                cids.add(CellHash.quickest().id(numbered(block.clone(), column, stripe)));
             }
             columns.add(cids);
         }

@@ -11,9 +11,9 @@ record Block(Cid cid, ByteString bytes) {
         return new Block(BlockHash.sha256(Cid.RAW, bytes), bytes);
     }
 
-    /** A cell of a stripe. There are many, and once it is compiled, this hash is quick on any processor. */
-    static Block cell(ByteString bytes) {
-        return new Block(BlockHash.blake3(Cid.RAW, bytes), bytes);
+    /** A cell of a stripe. */
+    static Block cell(CellHash hash, ByteString bytes) {
+        return new Block(hash.id(bytes), bytes);
     }
 
     static Block dagCbor(ByteString bytes) {

@@ -24,9 +24,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a sealed payload as it comes and places it, whatever its size, with the memory of four stripes: one that is filled,
- * one whose blocks get their ids, and two on their way. Nothing of it is known to anybody before {@link #finish} and what
- * the caller makes of that. Belongs to one thread.
+ * Takes a sealed payload as it comes and places it, whatever its size, with the memory of a few stripes: one that is filled,
+ * one whose blocks get their ids, and those of the {@link SendWindow}. Nothing of it is known to anybody before
+ * {@link #finish} and what the caller makes of that. Belongs to one thread.
  */
 public final class PayloadPlacer extends OutputStream {
     private static final int LEAST_COPIES = 3;
@@ -35,6 +35,7 @@ public final class PayloadPlacer extends OutputStream {
     private final Allocation allocation;
     private final Coding coding;
     private final int cellBytes;
+    private final CellHash hash;
     private final int mostGroups;
     private final Executor hashers;
     private final LongConsumer placed;
@@ -58,6 +59,7 @@ public final class PayloadPlacer extends OutputStream {
      * @param nodes as the log has them
      * @param coding of a payload that is larger than one cell
      * @param cellBytes of a full block
+     * @param hash names the cells of stripes
      * @param seed random; gives each artifact its own nodes
      * @param hashers compute ids of blocks, on as many threads as there are processors, and tell the log
      * @param placed told how many bytes of the payload were taken so far
@@ -67,6 +69,7 @@ public final class PayloadPlacer extends OutputStream {
             List<FleetNode> nodes,
             Coding coding,
             int cellBytes,
+            CellHash hash,
             ByteString seed,
             Executor hashers,
             LongConsumer placed,
@@ -101,6 +104,7 @@ public final class PayloadPlacer extends OutputStream {
         this.allocation = new Allocation(settings.seed().toByteArray(), settings.nodes());
         this.coding = settings.coding();
         this.cellBytes = settings.cellBytes();
+        this.hash = settings.hash();
         this.mostGroups = PinRoom.groups(coding, cellBytes, allocation.usable());
         this.hashers = settings.hashers();
         this.placed = settings.placed();
@@ -212,7 +216,7 @@ public final class PayloadPlacer extends OutputStream {
         List<CompletableFuture<Block>> all = new ArrayList<>();
         for (byte[] each : cells) {
             all.add(CompletableFuture.supplyAsync(
-                    () -> Block.cell(UnsafeByteOperations.unsafeWrap(each, 0, length)), hashers));
+                    () -> Block.cell(hash, UnsafeByteOperations.unsafeWrap(each, 0, length)), hashers));
         }
         return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
                 .thenApplyAsync(

@@ -12,6 +12,7 @@ import beacon.keys.opening.OrgRecipient;
 import beacon.keys.vault.SystemEntropy;
 import beacon.model.Address;
 import beacon.model.Reason;
+import beacon.node.artifacts.CellHash;
 import beacon.node.artifacts.CodingChoice;
 import beacon.node.artifacts.FleetClient;
 import beacon.node.artifacts.FleetNode;
@@ -79,7 +80,11 @@ final class Putting {
     Done run() throws IOException {
         Optional<Path> place = wish.source().place();
         PutState.Terms fresh = PutState.Terms.fresh(
-                entropy, wish.choice().coding(), wish.choice().cellBytes(), revisionOf(wish.address()));
+                entropy,
+                wish.choice().coding(),
+                wish.choice().cellBytes(),
+                CellHash.quickest(),
+                revisionOf(wish.address()));
         if (place.isEmpty()) {
             return attempt(fresh, StripeLog.NONE);
         }
@@ -167,6 +172,7 @@ final class Putting {
                 wish.nodes(),
                 terms.coding(),
                 terms.cellBytes(),
+                terms.hash(),
                 terms.seed(),
                 workers,
                 bytes -> progress.at((bytes >> 20) + of + " MiB"

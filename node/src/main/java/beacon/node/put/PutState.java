@@ -4,6 +4,7 @@ import beacon.dht.artifact.Coding;
 import beacon.keys.Entropy;
 import beacon.keys.envelope.FileKey;
 import beacon.keys.envelope.PayloadLayout;
+import beacon.node.artifacts.CellHash;
 import beacon.node.artifacts.StripeLog;
 import beacon.node.tree.SourceChangedException;
 import com.google.gson.JsonObject;
@@ -39,13 +40,14 @@ import org.jspecify.annotations.Nullable;
  * the salt, which goes with the file, it cannot be made again.
  */
 public final class PutState implements StripeLog, AutoCloseable {
-    /** A put that was left with version 1 has blocks of other names: it begins anew. */
-    private static final int VERSION = 2;
+    /** A put that was left with an earlier one does not say how its cells are named: it begins anew. */
+    private static final int VERSION = 3;
 
     private static final int SALT_BYTES = 32;
     private static final int DIGEST_BYTES = 32;
     private static final int MAX_LINE_BYTES = 1 << 16;
-    private static final Set<String> FIELDS = Set.of("version", "salt", "nonce", "seed", "coding", "cell", "revision");
+    private static final Set<String> FIELDS =
+            Set.of("version", "salt", "nonce", "seed", "coding", "cell", "hash", "revision");
     private static final String KEY_USE = "beacon/put/v1/file-key";
 
     private final Path file;
@@ -68,18 +70,26 @@ public final class PutState implements StripeLog, AutoCloseable {
      * @param salt of its key
      * @param nonce of its payload
      * @param seed of its places
+     * @param hash of its cells, also when it goes on on another machine
      * @param revision of the name when it began
      */
     public record Terms(
-            ByteString salt, ByteString nonce, ByteString seed, Coding coding, int cellBytes, long revision) {
+            ByteString salt,
+            ByteString nonce,
+            ByteString seed,
+            Coding coding,
+            int cellBytes,
+            CellHash hash,
+            long revision) {
         /** Of a put that begins. */
-        public static Terms fresh(Entropy entropy, Coding coding, int cellBytes, long revision) {
+        public static Terms fresh(Entropy entropy, Coding coding, int cellBytes, CellHash hash, long revision) {
             return new Terms(
                     ByteString.copyFrom(entropy.bytes(SALT_BYTES)),
                     ByteString.copyFrom(entropy.bytes(PayloadLayout.NONCE_BYTES)),
                     ByteString.copyFrom(entropy.bytes(PayloadLayout.NONCE_BYTES)),
                     coding,
                     cellBytes,
+                    hash,
                     revision);
         }
 
@@ -168,6 +178,7 @@ public final class PutState implements StripeLog, AutoCloseable {
                     hex(json, "seed"),
                     Coding.parse(json.get("coding").getAsString()),
                     json.get("cell").getAsInt(),
+                    CellHash.valueOf(json.get("hash").getAsString()),
                     json.get("revision").getAsLong()));
         } catch (JsonParseException | IllegalStateException | IllegalArgumentException e) {
             // Of another version, or damaged: as good as none.
@@ -240,6 +251,7 @@ public final class PutState implements StripeLog, AutoCloseable {
         json.addProperty("seed", hex.formatHex(terms.seed().toByteArray()));
         json.addProperty("coding", terms.coding().toString());
         json.addProperty("cell", terms.cellBytes());
+        json.addProperty("hash", terms.hash().name());
         json.addProperty("revision", terms.revision());
         FileChannel created;
         try {

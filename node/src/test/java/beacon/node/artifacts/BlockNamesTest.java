@@ -20,6 +20,7 @@ class BlockNamesTest {
                 peers.nodes,
                 Coding.COPIES,
                 100,
+                CellHash.BLAKE3,
                 ByteString.copyFromUtf8("seed"),
                 Runnable::run,
                 bytes -> {},

@@ -44,7 +44,14 @@ class ColumnRepairTest {
         byte[] payload = new byte[10 * CELL * CODE.dataShards()];
         new Random(SEED).nextBytes(payload);
         PayloadPlacer.Settings settings = new PayloadPlacer.Settings(
-                peers.nodes, CODE, CELL, ByteString.copyFromUtf8("seed"), Runnable::run, bytes -> {}, StripeLog.NONE);
+                peers.nodes,
+                CODE,
+                CELL,
+                CellHash.BLAKE3,
+                ByteString.copyFromUtf8("seed"),
+                Runnable::run,
+                bytes -> {},
+                StripeLog.NONE);
         try (PayloadPlacer placer = new PayloadPlacer(peers, settings)) {
             placer.write(payload, 0, payload.length);
             return placer.finish(ByteString.copyFrom(new byte[16]), Manifest.BYTES);

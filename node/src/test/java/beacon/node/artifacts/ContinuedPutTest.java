@@ -43,7 +43,14 @@ class ContinuedPutTest {
 
     private static Placed place(FakePeers peers, byte[] payload, StripeLog log) {
         PayloadPlacer.Settings settings = new PayloadPlacer.Settings(
-                peers.nodes, CODE, CELL, ByteString.copyFromUtf8("seed"), Runnable::run, bytes -> {}, log);
+                peers.nodes,
+                CODE,
+                CELL,
+                CellHash.BLAKE3,
+                ByteString.copyFromUtf8("seed"),
+                Runnable::run,
+                bytes -> {},
+                log);
         try (PayloadPlacer placer = new PayloadPlacer(peers, settings)) {
             placer.write(payload, 0, payload.length);
             return placer.finish(NONCE, Manifest.BYTES);
@@ -106,7 +113,7 @@ class ContinuedPutTest {
         };
         FakePeers peers = new FakePeers(9, 9);
         PayloadPlacer.Settings settings = new PayloadPlacer.Settings(
-                peers.nodes, CODE, CELL, ByteString.copyFromUtf8("seed"), hashers, bytes -> {}, log);
+                peers.nodes, CODE, CELL, CellHash.BLAKE3, ByteString.copyFromUtf8("seed"), hashers, bytes -> {}, log);
         try (PayloadPlacer placer = new PayloadPlacer(peers, settings)) {
             placer.write(payload(), 0, CODE.dataShards() * CELL);
         }

@@ -39,7 +39,14 @@ class PayloadPlacerTest {
 
     private static Placed place(FakePeers peers, Coding coding, byte[] payload) {
         PayloadPlacer.Settings settings = new PayloadPlacer.Settings(
-                peers.nodes, coding, CELL, ByteString.copyFromUtf8("seed"), HERE, bytes -> {}, StripeLog.NONE);
+                peers.nodes,
+                coding,
+                CELL,
+                CellHash.BLAKE3,
+                ByteString.copyFromUtf8("seed"),
+                HERE,
+                bytes -> {},
+                StripeLog.NONE);
         Random random = new Random(SEED);
         try (PayloadPlacer placer = new PayloadPlacer(peers, settings)) {
             for (int at = 0; at < payload.length; ) {
@@ -189,7 +196,14 @@ class PayloadPlacerTest {
     void whatNoEventCanDescribeIsRefusedBeforeAnythingIsSent() {
         FakePeers peers = new FakePeers(9, 9);
         PayloadPlacer.Settings settings = new PayloadPlacer.Settings(
-                peers.nodes, CODE, CELL, ByteString.copyFromUtf8("seed"), HERE, bytes -> {}, StripeLog.NONE);
+                peers.nodes,
+                CODE,
+                CELL,
+                CellHash.BLAKE3,
+                ByteString.copyFromUtf8("seed"),
+                HERE,
+                bytes -> {},
+                StripeLog.NONE);
 
         try (PayloadPlacer placer = new PayloadPlacer(peers, settings)) {
             long most = PinRoom.groups(CODE, CELL, 9) * Group.fullBytes(CODE, CELL);

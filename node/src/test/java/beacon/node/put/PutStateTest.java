@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import beacon.dht.artifact.Coding;
 import beacon.keys.envelope.FileKey;
 import beacon.keys.primitives.Hkdf;
+import beacon.node.artifacts.CellHash;
 import beacon.node.tree.SourceChangedException;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -30,8 +31,8 @@ class PutStateTest {
     private static final byte[] SECRET = "the key of a certificate".getBytes(StandardCharsets.UTF_8);
     private static final PutState.SecretMaker SECRETS =
             (salt, use, size) -> Hkdf.sha256(SECRET, salt, use.getBytes(StandardCharsets.UTF_8), size);
-    private static final PutState.Terms TERMS =
-            PutState.Terms.fresh(target -> Arrays.fill(target, (byte) 7), new Coding(4, 3), 1_048_832, 5);
+    private static final PutState.Terms TERMS = PutState.Terms.fresh(
+            target -> Arrays.fill(target, (byte) 7), new Coding(4, 3), 1_048_832, CellHash.BLAKE3, 5);
 
     @TempDir
     Path directory;
