@@ -76,6 +76,8 @@
     <!-- For JDK 24 and later; earlier ones do not know them. -->
     <beacon.jvm.flags.from24>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</beacon.jvm.flags.from24>
     <beacon.jvm.flags.newer/>
+    <!-- What makes tests quicker on one machine and is unknown on others; see .ci/run. -->
+    <beacon.jvm.flags.machine/>
     <skipChecks>false</skipChecks>
     <!-- Classes of integration tests side by side: more than one only where none waits for anything by the clock. -->
     <beacon.its.at.once>1</beacon.its.at.once>
@@ -473,7 +475,7 @@
           <configuration>
             <!-- Unit tests compute, each on one thread. -->
             <forkCount>2</forkCount>
-            <argLine>@{argLine} ${beacon.jvm.flags} ${beacon.jvm.flags.newer} -Xmx1g</argLine>
+            <argLine>@{argLine} ${beacon.jvm.flags} ${beacon.jvm.flags.newer} ${beacon.jvm.flags.machine} -Xmx1g</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -483,7 +485,7 @@
           <version>3.5.4</version>
           <configuration>
             <forkCount>${beacon.its.at.once}</forkCount>
-            <argLine>@{argLine} ${beacon.jvm.flags} ${beacon.jvm.flags.newer} -Xmx2g</argLine>
+            <argLine>@{argLine} ${beacon.jvm.flags} ${beacon.jvm.flags.newer} ${beacon.jvm.flags.machine} -Xmx2g</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
           <executions>

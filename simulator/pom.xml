@@ -15,6 +15,8 @@
 
   <properties>
     <beacon.its.at.once>2</beacon.its.at.once>
+    <!-- In virtual time nobody waits for a pause: the collector with the most throughput. -->
+    <argLine>-XX:+UseParallelGC</argLine>
   </properties>
 
   <dependencies>
