@@ -61,6 +61,7 @@ public final class FleetClient implements BlockPeers, AutoCloseable {
     private static final Duration BACK_OFF = Duration.ofSeconds(1);
 
     private final DhtLoop loop = new DhtLoop();
+    private final OfferQueues offers = new OfferQueues(loop);
     private final ExecutorService workers;
     private final TcpHost host;
     private final Bitswap bitswap;
@@ -180,7 +181,8 @@ public final class FleetClient implements BlockPeers, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> place(PeerId node, Cid cid, ByteString bytes) {
-        return begin(() -> introduction(node).thenCompose(done -> offer(node, cid, bytes, BUSY_TRIES)));
+        return begin(() ->
+                introduction(node).thenCompose(done -> offers.inTurn(node, () -> offer(node, cid, bytes, BUSY_TRIES))));
     }
 
     /** Done once this process is known to a node; asked for once. On the loop. */

@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import beacon.dht.bitswap.Bitswap;
 import beacon.dht.blockstore.BlockHash;
+import beacon.dht.kademlia.KadConfig;
 import beacon.dht.libp2p.Limits;
 import beacon.dht.libp2p.PeerKeys;
 import beacon.dht.libp2p.TcpHost;
 import beacon.dht.node.DhtLoop;
+import beacon.dht.placement.PlacementLimits;
 import beacon.dht.wire.Multiaddr;
 import beacon.model.Cid;
 import beacon.node.ca.CertificateAuthority;
 import beacon.node.ca.CertificateRequest;
+import beacon.node.config.StorageConfig;
 import beacon.node.introduction.Credentials;
+import beacon.node.process.FreePorts;
+import beacon.node.storage.StorageNode;
 import beacon.proto.grpc.PeerIdentity;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
@@ -70,6 +75,44 @@ class FleetClientIT {
                             CompletableFuture.supplyAsync(host::close, loop).thenCompose(closed -> closed))
                     .toList()
                     .forEach(CompletableFuture::join);
+            loop.shutdown();
+        }
+    }
+
+    /** As when all repairs go to the one node that replaces a lost one. */
+    @Test
+    void placesMoreBlocksOnOneNodeAtOnceThanItTakesStreams() {
+        DhtLoop loop = new DhtLoop();
+        Credentials credentials = credentials();
+        Multiaddr address =
+                Multiaddr.parse("/ip4/127.0.0.1/tcp/" + FreePorts.find(1).get(0));
+        StorageNode.Settings settings = new StorageNode.Settings(
+                directory.resolve("node"),
+                address,
+                List.of(),
+                "rack",
+                1 << 30,
+                StorageConfig.SCRUB_PASS,
+                KadConfig.server(KadConfig.BEACON, List.of()),
+                credentials,
+                "test");
+        List<Block> blocks = IntStream.range(0, 10 * PlacementLimits.defaults().streamsPerPeer())
+                .mapToObj(number -> Block.raw(ByteString.copyFromUtf8("block " + number)))
+                .toList();
+        try (StorageNode node = StorageNode.start(settings, loop);
+                FleetClient client = FleetClient.open(credentials, Duration.ofMinutes(1), "test")) {
+            client.know(List.of(new FleetNode(node.id(), List.of(address), "", 1, 1, true, true)));
+
+            CompletableFuture<Void> placed = CompletableFuture.allOf(blocks.stream()
+                    .map(block -> client.place(node.id(), block.cid(), block.bytes()))
+                    .toArray(CompletableFuture[]::new));
+
+            assertThat(placed).succeedsWithin(Duration.ofMinutes(1));
+            assertThat(blocks)
+                    .allSatisfy(block -> assertThat(
+                                    client.fetch(node.id(), block.cid()).join())
+                            .isEqualTo(block.bytes()));
+        } finally {
             loop.shutdown();
         }
     }
