@@ -51,6 +51,11 @@ final class Load {
                 });
             }
             now = System.nanoTime();
+            // A run without an answer measures nothing: on a slow machine a short one goes on until there is one.
+            boolean isEmpty = answeredAtBegin < 0 || answered.get() == answeredAtBegin;
+            if (now >= end && isEmpty && now - begin < ANSWER_TIMEOUT.toNanos()) {
+                end = now + duration.toNanos();
+            }
         }
         long counted = answered.get() - answeredAtBegin;
         if (!acquire(room, inFlight, ANSWER_TIMEOUT)) {
