@@ -26,7 +26,7 @@ final class NodeLoads implements Draft {
     private final ViewState state;
     private final Map<Id, NodeLoad> nodes = new LinkedHashMap<>();
 
-    /** An id in an array of its own, which hashes and compares several bytes at once; each column of each pin asks for one. */
+    /** An id in an array of its own, which compares several bytes at once; each column of each pin asks for one. */
     private static final class Id {
         private final byte[] bytes;
 
@@ -41,12 +41,21 @@ final class NodeLoads implements Draft {
 
         @Override
         public int hashCode() {
-            return Arrays.hashCode(bytes);
+            // An id ends in a key or a digest.
+            return bytes.length < Integer.BYTES ? 0 : ByteBuffer.wrap(bytes).getInt(bytes.length - Integer.BYTES);
         }
     }
 
     NodeLoads(ViewState state) {
         this.state = state;
+    }
+
+    NodeLoad[] of(List<ByteString> ids) {
+        NodeLoad[] loads = new NodeLoad[ids.size()];
+        for (int i = 0; i < loads.length; i++) {
+            loads[i] = of(ids.get(i));
+        }
+        return loads;
     }
 
     NodeLoad of(ByteString node) {

@@ -30,8 +30,9 @@ final class PinKeys {
         return NEXT_NUMBER.clone();
     }
 
-    static byte[] group(long number) {
-        return Keys.of(GROUP, Keys.of(number));
+    /** Of a page of groups. */
+    static byte[] groups(long page) {
+        return ByteBuffer.allocate(1 + Long.BYTES).put(GROUP[0]).putLong(page).array();
     }
 
     static byte[] endangered() {

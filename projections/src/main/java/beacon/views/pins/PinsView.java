@@ -18,11 +18,10 @@ import beacon.views.ViewException;
 import beacon.views.ViewState;
 import beacon.views.pins.NodeLoads.NodeLoad;
 import com.google.protobuf.ByteString;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,9 +31,7 @@ import org.jspecify.annotations.Nullable;
  * a node is there is not in here; whoever asks knows that.
  */
 public final class PinsView implements View {
-    private static final String NOUN = "the state of a pin";
-    private static final MessageValues<PinState> PINS = new MessageValues<>(PinState.parser(), NOUN);
-    private static final MessageValues<KeptGroup> GROUPS = new MessageValues<>(KeptGroup.parser(), NOUN);
+    private static final MessageValues<PinState> PINS = new MessageValues<>(PinState.parser(), "the state of a pin");
 
     @Override
     public String name() {
@@ -43,7 +40,7 @@ public final class PinsView implements View {
 
     @Override
     public int version() {
-        return 4;
+        return 5;
     }
 
     @Override
@@ -77,44 +74,47 @@ public final class PinsView implements View {
         long first = nextNumber(state);
         state.put(PinKeys.nextNumber(), Keys.of(first + placed.getGroupsCount()));
         // Of a pin that is new nothing else is there yet, either.
-        state.add(
-                PinKeys.pin(manifest),
-                PinState.newBuilder()
-                        .setManifestCid(manifest)
-                        .setGroups(placed.getGroupsCount())
-                        .setFirstNumber(first)
-                        .setRevision(entry.revision())
-                        .setPlacedSequence(entry.sequence())
-                        .setPlacedUnixMicros(entry.timeUnixMicros())
-                        .setActor(entry.actor())
-                        .setChangedSequence(entry.sequence())
-                        .build()
-                        .toByteArray());
-        NodeLoads loads = state.draft(NodeLoads.class, () -> new NodeLoads(state));
-        List<NodeLoad> nodes = new ArrayList<>(placed.getNodesCount());
-        for (int node = 0; node < placed.getNodesCount(); node++) {
-            nodes.add(loads.of(placed.getNodes(node)));
-        }
+        state.add(PinKeys.pin(manifest), newPin(entry, placed, first).toByteArray());
+        NodeLoad[] nodes =
+                state.draft(NodeLoads.class, () -> new NodeLoads(state)).of(placed.getNodesList());
         for (int index = 0; index < placed.getGroupsCount(); index++) {
             ShardGroup group = placed.getGroups(index);
-            KeptGroup.Builder built = KeptGroup.newBuilder()
+            KeptGroup.Builder kept = KeptGroup.newBuilder()
                     .setManifestCid(manifest)
                     .setGroup(index)
                     .setDataShards(group.getDataShards())
                     .setParityShards(group.getParityShards())
                     .setBlocks(group.getBlocks())
                     .setColumnBytes(group.getColumnBytes());
-            for (int column = 0; column < group.getColumnsCount(); column++) {
-                int place = group.getColumns(column);
-                if (place == 0) {
-                    built.addNodes(0);
-                } else {
-                    NodeLoad node = nodes.get(place - 1);
-                    node.append(first + index, column, built);
-                    built.addNodes(node.number());
-                }
+            addColumns(first + index, group, nodes, kept);
+            add(first + index, kept.build(), state);
+        }
+    }
+
+    private static PinState newPin(LogEntry entry, PinPlaced placed, long firstNumber) {
+        return PinState.newBuilder()
+                .setManifestCid(placed.getManifestCid())
+                .setGroups(placed.getGroupsCount())
+                .setFirstNumber(firstNumber)
+                .setRevision(entry.revision())
+                .setPlacedSequence(entry.sequence())
+                .setPlacedUnixMicros(entry.timeUnixMicros())
+                .setActor(entry.actor())
+                .setChangedSequence(entry.sequence())
+                .build();
+    }
+
+    /** A method of its own: at the end of a long one the compiler has no room left to inline what each column calls. */
+    private static void addColumns(long number, ShardGroup group, NodeLoad[] nodes, KeptGroup.Builder kept) {
+        for (int column = 0; column < group.getColumnsCount(); column++) {
+            int place = group.getColumns(column);
+            if (place == 0) {
+                kept.addNodes(0);
+            } else {
+                NodeLoad node = nodes[place - 1];
+                node.append(number, column, kept);
+                kept.addNodes(node.number());
             }
-            add(first + index, built.build(), state);
         }
     }
 
@@ -125,10 +125,9 @@ public final class PinsView implements View {
     }
 
     private static void add(long number, KeptGroup group, ViewState state) {
-        byte[] value = group.toByteArray();
-        state.add(PinKeys.group(number), value);
+        GroupPages.append(state, number, group);
         if (!isWhole(group)) {
-            state.add(PinKeys.endangered(number), value);
+            state.add(PinKeys.endangered(number), group.toByteArray());
         }
     }
 
@@ -182,12 +181,10 @@ public final class PinsView implements View {
     }
 
     private static void released(PinState pin, ViewState state) {
-        List<KeptGroup> groups = new ArrayList<>();
-        for (int index = 0; index < pin.getGroups(); index++) {
-            long number = pin.getFirstNumber() + index;
-            byte[] group = Objects.requireNonNull(state.get(PinKeys.group(number)), NOUN);
-            groups.add(GROUPS.decode(group));
-            state.remove(PinKeys.group(number));
+        List<Long> numbers = numbers(pin).boxed().toList();
+        List<KeptGroup> groups = GroupPages.all(state, numbers);
+        for (long number : numbers) {
+            GroupPages.remove(state, number);
             state.remove(PinKeys.endangered(number));
         }
         NodeLoads loads = new NodeLoads(state);
@@ -201,7 +198,7 @@ public final class PinsView implements View {
         if (group < 0 || group >= pin.getGroups()) {
             return null;
         }
-        return GROUPS.find(state, PinKeys.group(pin.getFirstNumber() + group))
+        return GroupPages.find(state, pin.getFirstNumber() + group)
                 .filter(known -> column < known.getNodesCount())
                 .map(KeptGroup::toBuilder)
                 .orElse(null);
@@ -223,13 +220,12 @@ public final class PinsView implements View {
     }
 
     private static void put(long number, KeptGroup group, ViewState state) {
-        byte[] value = group.toByteArray();
-        state.put(PinKeys.group(number), value);
+        GroupPages.replace(state, number, group);
         byte[] endangered = PinKeys.endangered(number);
         if (isWhole(group)) {
             state.remove(endangered);
         } else {
-            state.put(endangered, value);
+            state.put(endangered, group.toByteArray());
         }
     }
 
@@ -251,17 +247,18 @@ public final class PinsView implements View {
 
     /** The group with a number, if its artifact is still pinned. */
     public static Optional<GroupState> group(StateReader state, long number) {
-        return GROUPS.find(state, PinKeys.group(number)).map(new NodeNames(state)::show);
+        return GroupPages.find(state, number).map(new NodeNames(state)::show);
     }
 
     /** Groups that are there, in the order of their numbers as given. */
     public static List<GroupState> allGroups(StateReader state, List<Long> numbers) {
-        return shown(
-                state, GROUPS.all(state, numbers.stream().map(PinKeys::group).toList()));
+        return GroupPages.all(state, numbers).stream()
+                .map(new NodeNames(state)::show)
+                .toList();
     }
 
-    private static List<GroupState> shown(StateReader state, List<KeptGroup> groups) {
-        return groups.stream().map(new NodeNames(state)::show).toList();
+    private static LongStream numbers(PinState pin) {
+        return LongStream.range(pin.getFirstNumber(), pin.getFirstNumber() + pin.getGroups());
     }
 
     /** Pins that are there, in the order of their manifests as given. */
@@ -276,12 +273,8 @@ public final class PinsView implements View {
      */
     public static List<GroupState> groups(StateReader state, ByteString manifest, int from, int atMost) {
         return find(state, manifest)
-                .map(pin -> GROUPS.list(
-                        state,
-                        PinKeys.group(pin.getFirstNumber() + Math.min(from, pin.getGroups())),
-                        PinKeys.group(pin.getFirstNumber() + pin.getGroups()),
-                        atMost))
-                .map(groups -> shown(state, groups))
+                .map(pin -> allGroups(
+                        state, numbers(pin).skip(from).limit(atMost).boxed().toList()))
                 .orElse(List.of());
     }
 
@@ -308,6 +301,6 @@ public final class PinsView implements View {
         state.scan(
                 all,
                 Keys.after(all),
-                (key, value) -> visitor.visit(Keys.lastLong(key), names.show(GROUPS.decode(value))));
+                (key, value) -> visitor.visit(Keys.lastLong(key), names.show(GroupPages.VALUES.decode(value))));
     }
 }
