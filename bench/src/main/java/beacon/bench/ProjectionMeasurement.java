@@ -8,7 +8,6 @@ import beacon.steward.Decision;
 import beacon.steward.Steward;
 import beacon.steward.StewardPolicy;
 import beacon.views.KeyValues;
-import beacon.views.View;
 import beacon.views.ViewRunner;
 import beacon.views.ViewSnapshot;
 import beacon.views.store.RocksKeyValues;
@@ -25,7 +24,6 @@ import java.util.function.LongFunction;
  * member has them.
  */
 final class ProjectionMeasurement {
-    private static final List<View> VIEWS = List.of(MemberViews.NODES, MemberViews.PINS, MemberViews.KEYS);
     private static final int EVENTS = 900_000;
     private static final int QUICK_EVENTS = 30_000;
     private static final int PINS = 1_000_000;
@@ -104,7 +102,7 @@ final class ProjectionMeasurement {
             try (KeyValues store = new RocksKeyValues(views);
                     WriterThread writer = new WriterThread("bench-projections-writer");
                     RecordReader reader = journal.readFrom(1)) {
-                int read = new ViewRunner(store, VIEWS, writer).advance(reader, Integer.MAX_VALUE);
+                int read = new ViewRunner(store, MemberViews.VIEWS, writer).advance(reader, Integer.MAX_VALUE);
                 if (read != events()) {
                     throw new BenchException("expected " + events() + " events, but found " + read);
                 }
@@ -115,7 +113,7 @@ final class ProjectionMeasurement {
     /** A decision when nothing is lost, and one when a node with a thousandth of all columns is lost. */
     List<Result> decisions() {
         try (KeyValues store = new RocksKeyValues(directory.resolve("steward"))) {
-            ViewRunner runner = new ViewRunner(store, VIEWS);
+            ViewRunner runner = new ViewRunner(store, MemberViews.VIEWS);
             long last = NODES + (long) pins();
             fill(runner, last);
             String label = label(pins());

@@ -47,8 +47,10 @@ public final class MemberViews implements AutoCloseable {
     /** Tombstones, holds and retention. */
     public static final View DELETIONS = new DeletionsView();
 
+    /** All that a member folds. */
+    public static final List<View> VIEWS = List.of(NODES, PINS, KEYS, REFERENCES, DELETIONS);
+
     private static final Logger LOG = LoggerFactory.getLogger(MemberViews.class);
-    private static final List<View> VIEWS = List.of(NODES, PINS, KEYS, REFERENCES, DELETIONS);
     /** So many that folding and writing, each on its thread, seldom wait for each other; a second or two. */
     private static final int ENTRIES_A_STEP = 131_072;
 

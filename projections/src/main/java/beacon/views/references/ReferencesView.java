@@ -36,13 +36,7 @@ public final class ReferencesView implements View {
     public void evolve(LogEntry entry, ViewState state) {
         if (entry.eventType() == beacon.proto.v1.Event.POINTER_SET_FIELD_NUMBER
                 && entry.event() instanceof Event.PointerSet set) {
-            byte[] target = set.cid().bytes().toByteArray();
-            byte[] before = state.get(target(set.addressKey()));
-            if (before == null || !Arrays.equals(before, target)) {
-                leave(before, set.addressKey(), state);
-                state.put(target(set.addressKey()), target);
-                state.put(reference(target, set.addressKey()), LIVE);
-            }
+            pointed(entry, set.addressKey(), set.cid().bytes().toByteArray(), state);
         } else if (entry.eventType() == beacon.proto.v1.Event.POINTER_REMOVED_FIELD_NUMBER
                 && entry.event() instanceof Event.PointerRemoved removed) {
             leave(state.get(target(removed.addressKey())), removed.addressKey(), state);
@@ -50,9 +44,24 @@ public final class ReferencesView implements View {
         }
     }
 
+    private static void pointed(LogEntry entry, String key, byte[] target, ViewState state) {
+        if (entry.revision() == 1) {
+            // Nothing can be there of a new address, and to look for it would cost more than all other views together.
+            state.add(target(key), target);
+            state.add(reference(target, key), LIVE);
+            return;
+        }
+        byte[] before = state.get(target(key));
+        if (!Arrays.equals(before, target)) {
+            leave(before, key, state);
+            state.replace(target(key), before, target);
+            state.put(reference(target, key), LIVE);
+        }
+    }
+
     private static void leave(byte @Nullable [] before, String key, ViewState state) {
         if (before != null) {
-            state.put(reference(before, key), PAST);
+            state.replace(reference(before, key), LIVE, PAST);
         }
     }
 
