@@ -15,6 +15,7 @@ import beacon.views.pins.PinsView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -60,9 +61,7 @@ public final class Steward {
     public Decision decide(StateReader nodes, StateReader pins, Set<NodeId> refusing, long nowMicros) {
         Known known = Known.of(nodes, nowMicros, policy.graceMicros());
         Round round = new Round(pins, known, refusing);
-        for (Ranked each : ranked(pins, known)) {
-            round.take(each.standing());
-        }
+        ranked(pins, known).forEach(round::take);
         round.plan();
         return round.decision();
     }
@@ -93,24 +92,26 @@ public final class Steward {
      */
     public List<Endangered> endangered(StateReader nodes, StateReader pins, long nowMicros) {
         return ranked(pins, Known.of(nodes, nowMicros, policy.graceMicros())).stream()
-                .map(Ranked::standing)
                 .filter(standing -> !standing.isWhole())
                 .map(standing -> new Endangered(standing.group(), standing.whole(), standing.margin()))
                 .toList();
     }
 
-    /** How a group stands, and how likely it is to be lost soon. */
-    private record Ranked(Standing standing, double risk) {}
-
-    private List<Ranked> ranked(StateReader pins, Known known) {
-        List<Ranked> ranked = new ArrayList<>();
+    /** Groups of the same risk stay in the order of the listings, which is the same on every member. */
+    private List<Standing> ranked(StateReader pins, Known known) {
         // Many groups are lost with a node, and few of them stand differently.
-        Map<Integer, Double> risks = new TreeMap<>();
+        SortedMap<Double, List<Standing>> byRisk = new TreeMap<>(Comparator.reverseOrder());
+        Map<Integer, List<Standing>> byOdds = new LinkedHashMap<>();
         for (Standing each : new Survey(pins, known, maxGroups).standings()) {
-            ranked.add(new Ranked(each, risks.computeIfAbsent(each.odds(), unseen -> each.risk(LOSS))));
+            List<Standing> alike = byOdds.get(each.odds());
+            if (alike == null) {
+                alike = byRisk.computeIfAbsent(each.risk(LOSS), unseen -> new ArrayList<>());
+                byOdds.put(each.odds(), alike);
+            }
+            alike.add(each);
         }
-        // Stable: groups of the same risk stay in the order of the listings, which is the same on every member.
-        ranked.sort(Comparator.comparingDouble(each -> -each.risk()));
+        List<Standing> ranked = new ArrayList<>();
+        byRisk.values().forEach(ranked::addAll);
         return ranked;
     }
 

@@ -122,20 +122,30 @@ public final class Fleet {
         private Ranks upTo(double limit) {
             record Ranked(Candidate node, double cost) {}
             List<Ranked> ranked = new ArrayList<>();
-            for (int i = 0; i < hashes.length; i++) {
-                double uniform = ((mix(key ^ hashes[i]) >>> 11) + 0.5) * 0x1p-53;
-                if ((1 - uniform) * shares[i] <= limit) {
-                    Candidate node = candidates.get(i);
-                    // Exponentially distributed with the weight as its rate; StrictMath gives the same bits everywhere.
-                    double cost = -StrictMath.log(uniform) / node.weight();
-                    if (cost <= limit && !taken.contains(node.id())) {
-                        ranked.add(new Ranked(node, cost));
-                    }
+            for (int i = next(0, limit); i < hashes.length; i = next(i + 1, limit)) {
+                Candidate node = candidates.get(i);
+                // Exponentially distributed with the weight as its rate; StrictMath gives the same bits everywhere.
+                double cost = -StrictMath.log(uniform(i)) / node.weight();
+                if (cost <= limit && !taken.contains(node.id())) {
+                    ranked.add(new Ranked(node, cost));
                 }
             }
             ranked.sort(Comparator.comparingDouble(Ranked::cost)
                     .thenComparing(each -> each.node().hash(), Long::compareUnsigned));
             return new Ranks(ranked.stream().map(Ranked::node).toList(), Double.isInfinite(limit));
+        }
+
+        /** The next node that may cost no more. Apart and small, so that it is compiled within the first decision. */
+        private int next(int from, double limit) {
+            int node = from;
+            while (node < hashes.length && (1 - uniform(node)) * shares[node] > limit) {
+                node++;
+            }
+            return node;
+        }
+
+        private double uniform(int node) {
+            return ((mix(key ^ hashes[node]) >>> 11) + 0.5) * 0x1p-53;
         }
     }
 
