@@ -47,6 +47,14 @@ class LoadTest {
     }
 
     @Test
+    void aRunGoesOnUntilItHasAnAnswer() {
+        double perSecond = Load.perSecond(
+                number -> new CompletableFuture<>().completeOnTimeout("late", 600, TimeUnit.MILLISECONDS), 1, SHORT);
+
+        assertThat(perSecond).isPositive();
+    }
+
+    @Test
     void aFailedCallFailsTheRun() {
         assertThatThrownBy(() -> Load.perSecond(
                         number -> number == 3
