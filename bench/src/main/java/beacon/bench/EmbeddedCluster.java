@@ -24,8 +24,9 @@ final class EmbeddedCluster implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofMinutes(15);
 
-    /** Far less than the launcher gives it: members, custodians and all storage nodes together. */
-    private static final List<String> CLUSTER_FLAGS = List.of("-Xmx512m", "-XX:+UseParallelGC");
+    /** As the launcher, but with far less heap for members, custodians and all storage nodes together. */
+    private static final List<String> CLUSTER_FLAGS =
+            List.of("-Xmx512m", "-XX:+UseParallelGC", "-XX:FreqInlineSize=50", "-XX:InlineSmallCode=600");
 
     /** As the launcher. */
     private static final List<String> CLIENT_FLAGS =
