@@ -62,12 +62,7 @@ public final class ViewState implements StateReader {
      * looking for it. Neither array changes later.
      */
     public void add(byte[] key, byte[] value) {
-        replace(key, null, value);
-    }
-
-    /** Likewise for a key of which the view knows what it has now, null for nothing. Were that wrong, the digest would be. */
-    public void replace(byte[] key, byte @Nullable [] known, byte[] value) {
-        changes.set(key, known, value);
+        changes.set(key, null, value);
     }
 
     /**

@@ -8,19 +8,19 @@ import beacon.views.LogEntry;
 import beacon.views.StateReader;
 import beacon.views.View;
 import beacon.views.ViewState;
-import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/** Addresses by what they point at, and by what they pointed at. */
+/**
+ * Addresses by what they point at, and by what they pointed at: a key for each such pair. Only of an address that changed after
+ * its first revision another key says where it points now, if anywhere; any other address has one pair, which is live.
+ */
 public final class ReferencesView implements View {
     private static final byte[] TARGET = {'t'};
     private static final byte[] REFERENCE = {'r'};
-    private static final byte[] LIVE = {1};
-    private static final byte[] PAST = {0};
+    private static final byte[] NOTHING = {};
 
     @Override
     public String name() {
@@ -29,7 +29,7 @@ public final class ReferencesView implements View {
 
     @Override
     public int version() {
-        return 1;
+        return 2;
     }
 
     @Override
@@ -39,29 +39,17 @@ public final class ReferencesView implements View {
             pointed(entry, set.addressKey(), set.cid().bytes().toByteArray(), state);
         } else if (entry.eventType() == beacon.proto.v1.Event.POINTER_REMOVED_FIELD_NUMBER
                 && entry.event() instanceof Event.PointerRemoved removed) {
-            leave(state.get(target(removed.addressKey())), removed.addressKey(), state);
-            state.remove(target(removed.addressKey()));
+            state.put(target(removed.addressKey()), NOTHING);
         }
     }
 
     private static void pointed(LogEntry entry, String key, byte[] target, ViewState state) {
         if (entry.revision() == 1) {
-            // Nothing can be there of a new address, and to look for it would cost more than all other views together.
-            state.add(target(key), target);
-            state.add(reference(target, key), LIVE);
-            return;
-        }
-        byte[] before = state.get(target(key));
-        if (!Arrays.equals(before, target)) {
-            leave(before, key, state);
-            state.replace(target(key), before, target);
-            state.put(reference(target, key), LIVE);
-        }
-    }
-
-    private static void leave(byte @Nullable [] before, String key, ViewState state) {
-        if (before != null) {
-            state.replace(reference(before, key), LIVE, PAST);
+            // Nothing can be there of a new address, and to look would cost as much as all other views together.
+            state.add(reference(target, key), NOTHING);
+        } else {
+            state.put(reference(target, key), NOTHING);
+            state.put(target(key), target);
         }
     }
 
@@ -80,14 +68,16 @@ public final class ReferencesView implements View {
      * @param after key of the last address that the caller has; empty to begin
      */
     public static List<ReferenceState> list(StateReader state, Cid target, String after, int atMost) {
-        ByteString manifest = target.bytes();
-        byte[] all = Keys.of(REFERENCE, manifest.toByteArray());
-        byte[] from = after.isEmpty() ? all : Keys.next(reference(manifest.toByteArray(), after));
+        byte[] manifest = target.bytes().toByteArray();
+        byte[] all = Keys.of(REFERENCE, manifest);
+        byte[] from = after.isEmpty() ? all : Keys.next(reference(manifest, after));
         List<ReferenceState> found = new ArrayList<>();
         state.scan(from, Keys.after(all), (key, value) -> {
+            String address = new String(key, all.length, key.length - all.length, StandardCharsets.UTF_8);
+            byte[] changedTo = state.get(target(address));
             found.add(ReferenceState.newBuilder()
-                    .setAddressKey(new String(key, all.length, key.length - all.length, StandardCharsets.UTF_8))
-                    .setLive(value[0] == LIVE[0])
+                    .setAddressKey(address)
+                    .setLive(changedTo == null || Arrays.equals(changedTo, manifest))
                     .build());
             return found.size() < atMost;
         });
