@@ -45,7 +45,7 @@ public final class ReferencesView implements View {
 
     private static void pointed(LogEntry entry, String key, byte[] target, ViewState state) {
         if (entry.revision() == 1) {
-            // Nothing can be there of a new address, and to look would cost as much as all other views together.
+            // Nothing can be there of a new address, so it is not looked for.
             state.add(reference(target, key), NOTHING);
         } else {
             state.put(reference(target, key), NOTHING);
