@@ -144,7 +144,7 @@
         <directory>src/main/launcher</directory>
         <targetPath>beacon/node/process</targetPath>
         <includes>
-          <include>storage-jvm.args</include>
+          <include>*-jvm.args</include>
         </includes>
       </resource>
     </resources>

@@ -1,6 +1,6 @@
 package beacon.bench;
 
-import beacon.node.process.StorageJvm;
+import beacon.node.process.LauncherFlags;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ final class DhtBenchmark {
         conditions.put("processes_of_each_network", processes);
         conditions.put("runs", plan.runs());
         conditions.put("operations_a_run", plan.operations());
-        conditions.put("beacon_jvm_flags", StorageJvm.flags());
+        conditions.put("beacon_jvm_flags", LauncherFlags.storage());
         peers.ifPresent(found -> conditions.put("js", found.version()));
         conditions.put(
                 "find_providers",

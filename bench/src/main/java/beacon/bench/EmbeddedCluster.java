@@ -6,6 +6,7 @@ import beacon.node.cli.TypedCommand;
 import beacon.node.daemon.LocalCluster;
 import beacon.node.process.FreePorts;
 import beacon.node.process.JavaCommand;
+import beacon.node.process.LauncherFlags;
 import beacon.node.process.LocalProcess;
 import beacon.node.process.MemberCluster;
 import beacon.proto.grpc.PeerIdentity;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** {@code beacon up} as a process of its own, and other verbs beside it, each as a process of its own, as users run them. */
 final class EmbeddedCluster implements AutoCloseable {
@@ -26,7 +28,7 @@ final class EmbeddedCluster implements AutoCloseable {
 
     /** As the launcher, but with far less heap for members, custodians and all storage nodes together. */
     private static final List<String> CLUSTER_FLAGS =
-            List.of("-Xmx512m", "-XX:+UseParallelGC", "-XX:FreqInlineSize=50", "-XX:InlineSmallCode=600");
+            Stream.concat(LauncherFlags.up().stream(), Stream.of("-Xmx512m")).toList();
 
     /** As the launcher. */
     private static final List<String> CLIENT_FLAGS =

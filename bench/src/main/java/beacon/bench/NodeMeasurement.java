@@ -4,9 +4,9 @@ import beacon.index.tls.TlsFiles;
 import beacon.node.cli.BeaconCli;
 import beacon.node.process.FreePorts;
 import beacon.node.process.JavaCommand;
+import beacon.node.process.LauncherFlags;
 import beacon.node.process.LocalProcess;
 import beacon.node.process.MemberCluster;
-import beacon.node.process.StorageJvm;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -41,7 +41,7 @@ final class NodeMeasurement {
         Path home = Files.createDirectories(directory.resolve(NAME));
         int port = FreePorts.find(1).get(0);
         GcLog log = new GcLog(home.resolve("gc"));
-        List<String> flags = new ArrayList<>(StorageJvm.flags());
+        List<String> flags = new ArrayList<>(LauncherFlags.storage());
         flags.add(log.flag());
         ProcessBuilder command = JavaCommand.of(
                 BeaconCli.class,
