@@ -1,5 +1,6 @@
 package beacon.bench;
 
+import beacon.dht.bitswap.ExchangeException;
 import beacon.dht.wire.PeerId;
 import beacon.index.client.BeaconClient;
 import beacon.index.client.ClientOptions;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * What a repair reads. The columns of one node are made again from the others as if it were gone; every byte that came
@@ -40,8 +42,14 @@ final class RepairMeasurement {
         this.progress = progress;
     }
 
-    /** Storage nodes, and what came from them. */
-    private record CountingPeers(BlockPeers peers, AtomicLong bytes, AtomicLong underway) implements BlockPeers {
+    /**
+     * Storage nodes, and what came from them.
+     *
+     * @param emptied gives nothing, as if it had lost its disk
+     */
+    private record CountingPeers(
+            BlockPeers peers, AtomicReference<PeerId> emptied, AtomicLong bytes, AtomicLong underway)
+            implements BlockPeers {
         @Override
         public CompletableFuture<Void> place(PeerId node, Cid cid, ByteString block) {
             return peers.place(node, cid, block);
@@ -49,6 +57,10 @@ final class RepairMeasurement {
 
         @Override
         public CompletableFuture<ByteString> fetch(PeerId node, Cid cid) {
+            if (node.equals(emptied.get())) {
+                return CompletableFuture.failedFuture(
+                        new ExchangeException(ExchangeException.Kind.NOT_FOUND, "found no block"));
+            }
             underway.incrementAndGet();
             return peers.fetch(node, cid).whenComplete((block, failure) -> {
                 if (block != null) {
@@ -82,7 +94,8 @@ final class RepairMeasurement {
                     .getCid());
             Pin pin = catalogue.pin(manifest).orElseThrow();
             for (int run = 0; run < settings.runs(); run++) {
-                CountingPeers peers = new CountingPeers(fleet, new AtomicLong(), new AtomicLong());
+                CountingPeers peers =
+                        new CountingPeers(fleet, new AtomicReference<>(), new AtomicLong(), new AtomicLong());
                 runs.add(amplification(peers, pin, run));
                 progress.say("repair, run %d: %.4f".formatted(run + 1, runs.get(run)));
             }
@@ -92,7 +105,7 @@ final class RepairMeasurement {
 
     /** Bytes read for the columns of one node, of what k columns of each have. */
     private static double amplification(CountingPeers peers, Pin pin, int run) {
-        ColumnRepair repair = new ColumnRepair(peers, bytes -> {});
+        ColumnRepair repair = new ColumnRepair(peers, bytes -> {}, bytes -> {});
         List<PeerId> copies =
                 pin.groups().get(0).columns().stream().flatMap(Optional::stream).toList();
         long needed = 0;
@@ -106,6 +119,7 @@ final class RepairMeasurement {
                 }
             }
             PeerId target = coded.columns().get(lost).orElseThrow();
+            peers.emptied().set(target);
             run(repair, new ColumnRepair.Task(pin.manifest(), group, lost, whole, copies, target));
             needed += coded.coding().dataShards() * coded.columnBytes();
         }

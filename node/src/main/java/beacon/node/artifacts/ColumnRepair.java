@@ -12,6 +12,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.LongConsumer;
@@ -21,6 +22,9 @@ import java.util.function.LongSupplier;
  * Makes a column of an artifact whole on a node: copies it from where it is, or makes its blocks again from any k of the
  * others. Needs no key. Safe for many threads; each task blocks the thread that runs it, and waits for others when together
  * they would hold too many blocks.
+ *
+ * <p>A block that the target has already costs one read instead of k: most of a column in which something rotted, and what a
+ * task that failed had made.
  */
 public final class ColumnRepair {
     /** Of all tasks together, in memory at once; a block has 1 MiB at most. */
@@ -31,16 +35,19 @@ public final class ColumnRepair {
     private final NodeScores scores = new NodeScores();
     private final Semaphore room = new Semaphore(MOST_BLOCKS, true);
     private final LongConsumer pace;
+    private final LongConsumer read;
 
     /**
      * A repairer.
      *
      * @param pace told of every amount of bytes that is moved; may wait
+     * @param read told of every amount of bytes that is read, also by a task that fails afterwards; returns at once
      */
-    public ColumnRepair(BlockPeers peers, LongConsumer pace) {
+    public ColumnRepair(BlockPeers peers, LongConsumer pace, LongConsumer read) {
         this.peers = peers;
         this.names = new BlockNames(peers);
         this.pace = pace;
+        this.read = read;
     }
 
     /**
@@ -63,7 +70,7 @@ public final class ColumnRepair {
         }
     }
 
-    /** What it took. */
+    /** What it took. Blocks that the target kept count as read, and not as written. */
     public record Done(int blocksWritten, long bytesRead) {}
 
     /**
@@ -86,7 +93,8 @@ public final class ColumnRepair {
         for (int stripe = 0; stripe < columns.stripes(); stripe++) {
             if (copies || whole) {
                 work.copy(columns.block(task.column(), stripe), copies);
-            } else {
+            } else if (columns.stripes() == 1 || !work.keep(columns.block(task.column(), stripe))) {
+                // A column of one block is here because that one is missing: nobody is asked for it.
                 work.rebuild(columns, stripe);
             }
         }
@@ -110,6 +118,7 @@ public final class ColumnRepair {
         private final Task task;
         private int blocksWritten;
         private long bytesRead;
+        private boolean targetAnswers = true;
 
         Work(Task task) {
             this.task = task;
@@ -133,11 +142,47 @@ public final class ColumnRepair {
             });
             long moved = within(1, () -> {
                 ByteString bytes = fetch(sources, 1).values().iterator().next();
-                bytesRead += bytes.size();
+                count(bytes.size());
                 place(cid, bytes);
+                blocksWritten++;
                 return 2L * bytes.size();
             });
             pace.accept(moved);
+        }
+
+        /**
+         * Whether the target shows a block. It is then offered to it all the same, which moves no bytes: until the log
+         * says that the column is there, only a new receipt keeps it from being swept as an orphan.
+         */
+        boolean keep(Cid cid) throws InterruptedException {
+            if (!targetAnswers) {
+                return false;
+            }
+            long moved = within(1, () -> {
+                Optional<ByteString> shown = fromTarget(cid);
+                shown.ifPresent(bytes -> {
+                    count(bytes.size());
+                    place(cid, bytes);
+                });
+                return shown.map(ByteString::size).orElse(0);
+            });
+            pace.accept(moved);
+            return moved > 0;
+        }
+
+        private Optional<ByteString> fromTarget(Cid cid) {
+            try {
+                return Optional.of(peers.fetch(task.target(), cid).join());
+            } catch (CompletionException e) {
+                // One that is silent would cost a timeout for each block.
+                targetAnswers = Showing.isNotFound(e);
+                return Optional.empty();
+            }
+        }
+
+        private void count(long bytes) {
+            bytesRead += bytes;
+            read.accept(bytes);
         }
 
         void rebuild(Columns columns, int stripe) throws InterruptedException {
@@ -148,8 +193,9 @@ public final class ColumnRepair {
             long moved = within(coding.dataShards() + 1, () -> {
                 Map<Integer, ByteString> blocks = fetch(sources, coding.dataShards());
                 ByteString rebuilt = LostBlock.rebuild(coding, task.column(), blocks);
-                bytesRead += (long) blocks.size() * rebuilt.size();
+                count((long) blocks.size() * rebuilt.size());
                 place(columns.block(task.column(), stripe), rebuilt);
+                blocksWritten++;
                 return (coding.dataShards() + 1L) * rebuilt.size();
             });
             pace.accept(moved);
@@ -180,7 +226,6 @@ public final class ColumnRepair {
                                 .formatted(task.target(), cause.getMessage()),
                         e);
             }
-            blocksWritten++;
         }
     }
 }

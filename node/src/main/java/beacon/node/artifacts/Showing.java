@@ -34,10 +34,15 @@ final class Showing {
             if (failure == null) {
                 return CompletableFuture.completedFuture(true);
             }
-            Throwable cause = Stages.cause(failure);
-            return cause instanceof ExchangeException known && known.kind() == ExchangeException.Kind.NOT_FOUND
+            return isNotFound(failure)
                     ? CompletableFuture.completedFuture(false)
-                    : CompletableFuture.failedFuture(cause);
+                    : CompletableFuture.failedFuture(Stages.cause(failure));
         });
+    }
+
+    /** Whether a fetch failed with the answer that there is no such block. */
+    static boolean isNotFound(Throwable failure) {
+        return Stages.cause(failure) instanceof ExchangeException known
+                && known.kind() == ExchangeException.Kind.NOT_FOUND;
     }
 }

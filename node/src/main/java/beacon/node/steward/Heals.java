@@ -40,9 +40,9 @@ final class Heals {
     private final Set<NodeId> refusing;
 
     /** What was done since the process began. */
-    record Counts(AtomicLong healed, AtomicLong failed, AtomicLong bytesRead, AtomicLong blocksWritten) {
+    record Counts(AtomicLong healed, AtomicLong failed, AtomicLong bytesRead) {
         Counts() {
-            this(new AtomicLong(), new AtomicLong(), new AtomicLong(), new AtomicLong());
+            this(new AtomicLong(), new AtomicLong(), new AtomicLong());
         }
     }
 
@@ -86,8 +86,6 @@ final class Heals {
                         e.getMessage());
                 continue;
             }
-            counts.bytesRead().addAndGet(done.bytesRead());
-            counts.blocksWritten().addAndGet(done.blocksWritten());
             AppendResult result = log.append(outcome(intent, done, revision, beatSequence));
             if (!(result instanceof AppendResult.Accepted)) {
                 LOG.info(

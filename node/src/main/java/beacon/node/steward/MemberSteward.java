@@ -357,7 +357,8 @@ public final class MemberSteward implements AutoCloseable {
         FleetClient open = fleet;
         if (open == null) {
             open = openFleet.get();
-            heals = new Heals(new ColumnRepair(open, repairPace::moved), log, counts, refusing);
+            heals = new Heals(
+                    new ColumnRepair(open, repairPace::moved, counts.bytesRead()::addAndGet), log, counts, refusing);
             fleet = open;
         }
         open.know(FleetNode.of(nodes));

@@ -104,7 +104,7 @@ class CellNamesTest {
         }
         List<PeerId> described =
                 pin.groups().get(0).columns().stream().flatMap(Optional::stream).toList();
-        ColumnRepair.Done done = new ColumnRepair(peers, bytes -> {})
+        ColumnRepair.Done done = new ColumnRepair(peers, bytes -> {}, bytes -> {})
                 .run(new ColumnRepair.Task(pin.manifest(), 1, LOST, whole, described, target));
 
         assertThat(done.blocksWritten()).isEqualTo(coded.blocks());

@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,6 +40,8 @@ class ColumnRepairTest {
     private static final long SEED = 20_261_122;
 
     private final FakePeers peers = new FakePeers(16, 16);
+    private final AtomicLong read = new AtomicLong();
+    private final ColumnRepair repair = new ColumnRepair(peers, bytes -> {}, read::addAndGet);
 
     private PayloadPlacer.Placed placed() {
         byte[] payload = new byte[10 * CELL * CODE.dataShards()];
@@ -87,7 +90,7 @@ class ColumnRepairTest {
         Map<Cid, ByteString> before =
                 peers.stored.get(pin.groups().get(1).columns().get(LOST).orElseThrow());
 
-        ColumnRepair.Done done = new ColumnRepair(peers, bytes -> {}).run(task(pin, target));
+        ColumnRepair.Done done = repair.run(task(pin, target));
 
         assertThat(done.blocksWritten()).isEqualTo(10);
         assertThat(done.bytesRead()).isEqualTo(10L * CODE.dataShards() * CELL);
@@ -95,10 +98,53 @@ class ColumnRepairTest {
     }
 
     @Test
+    void ofAColumnThatLacksOneBlockThatOneIsMadeAndAllAreSignedFor() throws Exception {
+        Pin pin = placed().pin();
+        PeerId holder = pin.groups().get(1).columns().get(LOST).orElseThrow();
+        ColumnRepair.Task task = task(pin, holder);
+        Map<Cid, ByteString> before = Map.copyOf(peers.stored.get(holder));
+        peers.stored
+                .get(holder)
+                .remove(new BlockNames(peers)
+                        .column(pin.manifest(), 1, LOST, task.manifestNodes())
+                        .get(4));
+        peers.placings.set(0);
+
+        ColumnRepair.Done done = repair.run(task);
+
+        assertThat(done).isEqualTo(new ColumnRepair.Done(1, (9L + CODE.dataShards()) * CELL));
+        assertThat(peers.stored.get(holder)).isEqualTo(before);
+        assertThat(peers.placings).hasValue(10);
+    }
+
+    @Test
+    void whatAFailedRepairReadIsCountedAndWhatItMadeIsNotMadeAgain() throws Exception {
+        Pin pin = placed().pin();
+        ColumnRepair.Task task = task(pin, unused(pin));
+        peers.placings.set(0);
+        peers.killing = placing -> placing.number() == 7;
+
+        assertThatThrownBy(() -> repair.run(task)).isInstanceOf(ArtifactException.class);
+        assertThat(read).hasValue(7L * CODE.dataShards() * CELL);
+
+        peers.dead.clear();
+        assertThat(repair.run(task)).isEqualTo(new ColumnRepair.Done(4, (6 + 4L * CODE.dataShards()) * CELL));
+    }
+
+    @Test
+    void aTargetThatGivesNothingInTimeIsWaitedForOnce() throws Exception {
+        Pin pin = placed().pin();
+        ColumnRepair.Task task = task(pin, unused(pin));
+        peers.slow.add(task.target());
+
+        assertThat(repair.run(task).blocksWritten()).isEqualTo(10);
+        assertThat(peers.timeouts).hasValue(1);
+    }
+
+    @Test
     void aNodeThatRefusesIsToldFromOneThatIsGone() throws Exception {
         Pin pin = placed().pin();
         PeerId target = unused(pin);
-        ColumnRepair repair = new ColumnRepair(peers, bytes -> {});
 
         peers.full.add(target);
         assertThatThrownBy(() -> repair.run(task(pin, target)))
@@ -118,12 +164,14 @@ class ColumnRepairTest {
         Pin pin = placed().pin();
         ColumnRepair.Task task = task(pin, unused(pin));
         Held held = new Held(peers);
-        ColumnRepair repair = new ColumnRepair(held, bytes -> {});
+        // It keeps nothing, so that each task has to make all blocks.
+        peers.lying.add(task.target());
+        ColumnRepair shared = new ColumnRepair(held, bytes -> {}, bytes -> {});
         ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE, work -> new Thread(work, REPAIR));
         try {
             List<Future<ColumnRepair.Done>> all = new ArrayList<>();
             for (int i = 0; i < AT_ONCE; i++) {
-                all.add(threads.submit(() -> repair.run(task)));
+                all.add(threads.submit(() -> shared.run(task)));
             }
             for (Future<ColumnRepair.Done> each : all) {
                 assertThat(each.get(60, TimeUnit.SECONDS).blocksWritten()).isEqualTo(10);
@@ -150,7 +198,9 @@ class ColumnRepairTest {
         public CompletableFuture<ByteString> fetch(PeerId node, Cid cid) {
             CompletableFuture<ByteString> bytes = peers.fetch(node, cid);
             // Lists are read before; what is asked for once more because it takes long, other threads ask for.
-            if (bytes.join().size() == CELL && Thread.currentThread().getName().startsWith(REPAIR)) {
+            if (!bytes.isCompletedExceptionally()
+                    && bytes.join().size() == CELL
+                    && Thread.currentThread().getName().startsWith(REPAIR)) {
                 within.add(Thread.currentThread());
                 mostStripes.accumulateAndGet(within.size(), Math::max);
                 LockSupport.parkNanos(100_000);

@@ -1,5 +1,6 @@
 package beacon.node.artifacts;
 
+import beacon.dht.bitswap.ExchangeException;
 import beacon.dht.blockstore.BlockHash;
 import beacon.dht.libp2p.PeerKeys;
 import beacon.dht.placement.PlaceOutcome;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
@@ -28,6 +30,9 @@ final class FakePeers implements BlockPeers {
     /** Nodes that never answer. */
     final Set<PeerId> silent = ConcurrentHashMap.newKeySet();
 
+    /** Nodes that take blocks, but give none in time. */
+    final Set<PeerId> slow = ConcurrentHashMap.newKeySet();
+
     /** Nodes without room. */
     final Set<PeerId> full = ConcurrentHashMap.newKeySet();
     /** Nodes that say they took a block and keep nothing. */
@@ -37,6 +42,7 @@ final class FakePeers implements BlockPeers {
     final Queue<Block> underway = new ConcurrentLinkedQueue<>();
 
     final AtomicInteger fetches = new AtomicInteger();
+    final AtomicInteger timeouts = new AtomicInteger();
     /** Blocks that a node had not, so that they had to be sent. */
     final AtomicInteger travelled = new AtomicInteger();
     /** Asked before each block that is placed, with the number of blocks placed so far; true: the node dies. */
@@ -45,7 +51,7 @@ final class FakePeers implements BlockPeers {
     /** Blocks come when it is done. */
     CompletableFuture<Void> late = CompletableFuture.completedFuture(null);
 
-    private final AtomicInteger placings = new AtomicInteger();
+    final AtomicInteger placings = new AtomicInteger();
 
     record Placing(PeerId node, int number) {}
 
@@ -89,9 +95,14 @@ final class FakePeers implements BlockPeers {
         if (silent.contains(node)) {
             return new CompletableFuture<>();
         }
+        if (slow.contains(node)) {
+            timeouts.incrementAndGet();
+            return CompletableFuture.failedFuture(new TimeoutException());
+        }
         ByteString bytes = stored.get(node).get(cid);
         if (dead.contains(node) || bytes == null) {
-            return CompletableFuture.failedFuture(new IllegalStateException("found no block"));
+            return CompletableFuture.failedFuture(
+                    new ExchangeException(ExchangeException.Kind.NOT_FOUND, "found no block"));
         }
         return late.thenApply(now -> bytes);
     }
