@@ -56,7 +56,8 @@ class AnnounceIT {
                         List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"),
                         Map.of("steward.beat", "200ms", "steward.pulse-beats", "5", "steward.bar-beats", "20"),
                         PATIENCE));
-        fleet = new StorageFleet(directory, world.members, NODES, "dht: {protocol: %s}".formatted(KAD));
+        fleet = new StorageFleet(
+                directory, world.members, NODES, StorageFleet.Options.small("dht: {protocol: %s}".formatted(KAD)));
         fleet.startAll();
         client = world.members.operator(PATIENCE);
         Files.writeString(directory.resolve("small"), "a small file");

@@ -70,7 +70,7 @@ class CorruptDiskIT {
                 directory,
                 NODES,
                 Map.of("steward.bar-beats", "100", "steward.grace", "60s"),
-                "scrub: {pass: 20s}",
+                StorageFleet.Options.small("scrub: {pass: 20s}"),
                 MemberCluster.Options.small().jvmFlags());
         for (int number = 0; number < FILES; number++) {
             Files.write(directory.resolve("file-" + number), content(number));

@@ -52,7 +52,7 @@ class DeletionIT {
                 directory,
                 NODES,
                 Map.of(),
-                "deletion: {poll: 500ms, sweep: 2s, grace: 20s}",
+                StorageFleet.Options.small("deletion: {poll: 500ms, sweep: 2s, grace: 20s}"),
                 List.of("-Xmx384m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         byte[] large = new byte[10 << 20];
         new Random(5).nextBytes(large);

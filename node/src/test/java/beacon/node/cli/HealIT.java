@@ -57,7 +57,7 @@ class HealIT {
                 directory,
                 NODES,
                 Map.of(),
-                "scrub: {pass: 5s}",
+                StorageFleet.Options.small("scrub: {pass: 5s}"),
                 List.of("-Xmx384m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         world = cluster.world;
         fleet = cluster.fleet;

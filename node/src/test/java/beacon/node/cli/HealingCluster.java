@@ -42,16 +42,25 @@ final class HealingCluster implements AutoCloseable {
     final StorageFleet fleet;
 
     HealingCluster(Path directory, int nodes) throws IOException {
-        this(directory, nodes, Map.of(), "", MemberCluster.Options.small().jvmFlags());
+        this(
+                directory,
+                nodes,
+                Map.of(),
+                StorageFleet.Options.small(""),
+                MemberCluster.Options.small().jvmFlags());
     }
 
     /**
      * Starts one.
      *
      * @param settings of members, beside or instead of the quick ones
-     * @param more lines of the configuration of each storage node
      */
-    HealingCluster(Path directory, int nodes, Map<String, String> settings, String more, List<String> memberFlags)
+    HealingCluster(
+            Path directory,
+            int nodes,
+            Map<String, String> settings,
+            StorageFleet.Options storage,
+            List<String> memberFlags)
             throws IOException {
         this.directory = directory;
         MemberCluster.Options options =
@@ -60,7 +69,7 @@ final class HealingCluster implements AutoCloseable {
             options = options.with(each.getKey(), each.getValue());
         }
         this.world = new LogCustodians(directory, 3, options);
-        this.fleet = new StorageFleet(directory, world.members, nodes, more);
+        this.fleet = new StorageFleet(directory, world.members, nodes, storage);
         fleet.startAll();
         must("key", "ceremony", "--custodian", world.endpoints(1, 2, 3), "--key", "org.key");
         must("key", "activate", "--key", "org.key");

@@ -46,7 +46,7 @@ final class SoakProcesses implements AutoCloseable {
         MemberCluster.Options options =
                 new MemberCluster.Options(BeaconCli.class, MEMBERS, MEMBER_JVM, stewardSettings, Duration.ofMinutes(3));
         this.world = new LogCustodians(directory, CUSTODIANS, options, places);
-        this.fleet = new StorageFleet(directory, world.members, NODES, "", places);
+        this.fleet = new StorageFleet(directory, world.members, NODES, StorageFleet.Options.small(""), places);
         fleet.startAll();
         must("key", "ceremony", "--custodian", world.endpoints(1, 2, 3), "--key", "org.key");
         must("key", "activate", "--key", "org.key");

@@ -36,26 +36,34 @@ final class StorageFleet implements AutoCloseable {
     private final List<Integer> httpPorts;
     private final Map<Integer, LocalProcess> running = new TreeMap<>();
 
-    private final String more;
+    private final Options options;
     private final Places places;
 
-    StorageFleet(Path directory, MemberCluster members, int size) throws IOException {
-        this(directory, members, size, "");
+    /**
+     * What each node is like.
+     *
+     * @param more lines of its configuration
+     */
+    record Options(String capacity, List<String> jvmFlags, String more) {
+        /** One that starts quickly and keeps little. */
+        static Options small(String more) {
+            return new Options("4GiB", JVM, more);
+        }
     }
 
-    /**
-     * Writes their configurations.
-     *
-     * @param more lines of each
-     */
-    StorageFleet(Path directory, MemberCluster members, int size, String more) throws IOException {
-        this(directory, members, size, more, Places.LOOPBACK);
+    StorageFleet(Path directory, MemberCluster members, int size) throws IOException {
+        this(directory, members, size, Options.small(""));
+    }
+
+    /** Writes their configurations. */
+    StorageFleet(Path directory, MemberCluster members, int size, Options options) throws IOException {
+        this(directory, members, size, options, Places.LOOPBACK);
     }
 
     /** The same with processes that run elsewhere: as s1, s2, … */
-    StorageFleet(Path directory, MemberCluster members, int size, String more, Places places) throws IOException {
+    StorageFleet(Path directory, MemberCluster members, int size, Options options, Places places) throws IOException {
         this.places = places;
-        this.more = more;
+        this.options = options;
         this.directory = directory;
         this.members = members;
         this.httpPorts = FreePorts.find(size);
@@ -74,7 +82,7 @@ final class StorageFleet implements AutoCloseable {
         Files.createDirectories(home(number));
         Files.writeString(home(number).resolve("beacon.yaml"), """
             role: storage
-            storage: {data: data, listen: "%s:0", domain: "rack-%d/%s", capacity: 4GiB}
+            storage: {data: data, listen: "%s:0", domain: "rack-%d/%s", capacity: %s}
             index: {endpoints: "%s"}
             http: {listen: "%s:%d"}
             tls: {ca: "%s", certificate: "%s", key: "%s"}
@@ -84,13 +92,14 @@ final class StorageFleet implements AutoCloseable {
                         places.host(name(number)),
                         number % 7,
                         name(number),
+                        options.capacity(),
                         String.join(",", members.endpoints()),
                         places.host(name(number)),
                         httpPorts.get(number - 1),
                         tls.ca(),
                         tls.certificate(),
                         tls.key(),
-                        more));
+                        options.more()));
     }
 
     Path home(int number) {
@@ -129,7 +138,7 @@ final class StorageFleet implements AutoCloseable {
     void start(int number) {
         ProcessBuilder command = JavaCommand.of(
                 BeaconCli.class,
-                JVM,
+                options.jvmFlags(),
                 List.of("node", "--config", home(number).resolve("beacon.yaml").toString()));
         command.command().addAll(0, places.launcher(name(number)));
         running.put(number, LocalProcess.start(name(number), command, log(number)));
