@@ -9,10 +9,12 @@ import org.jspecify.annotations.Nullable;
 /** An entry of the log as views see it. The event is decoded when the first view asks for it. */
 public final class LogEntry {
     private final RecordedHeader header;
+    private final int eventType;
     private @Nullable Event event;
 
     private LogEntry(RecordedHeader header) {
         this.header = header;
+        this.eventType = header.eventType();
     }
 
     /**
@@ -45,7 +47,7 @@ public final class LogEntry {
 
     /** Field number of the event in the contract, known without decoding it. */
     public int eventType() {
-        return header.eventType();
+        return eventType;
     }
 
     /** Whether the event's field number is from first to last. */

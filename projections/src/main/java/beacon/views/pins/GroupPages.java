@@ -64,15 +64,25 @@ final class GroupPages {
         return read(state.get(key(number)), number);
     }
 
-    /** Groups that are there, in the order of their numbers as given. */
+    /** Groups that are there, in the order of their numbers as given. Each page is read once. */
     static List<KeptGroup> all(StateReader state, List<Long> numbers) {
+        long[] firsts = numbers.stream()
+                .mapToLong(GroupPages::firstOfPage)
+                .sorted()
+                .distinct()
+                .toArray();
         List<byte @Nullable []> pages =
-                state.getAll(numbers.stream().map(GroupPages::key).toList());
+                state.getAll(Arrays.stream(firsts).mapToObj(GroupPages::key).toList());
         List<KeptGroup> groups = new ArrayList<>(numbers.size());
-        for (int i = 0; i < numbers.size(); i++) {
-            groups.add(read(pages.get(i), numbers.get(i)).orElseThrow());
+        for (long number : numbers) {
+            groups.add(read(pages.get(Arrays.binarySearch(firsts, firstOfPage(number))), number)
+                    .orElseThrow());
         }
         return groups;
+    }
+
+    private static long firstOfPage(long number) {
+        return number - number % GROUPS;
     }
 
     private static Optional<KeptGroup> read(byte @Nullable [] page, long number) {

@@ -7,11 +7,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Properties;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.LRUCache;
 import org.rocksdb.MutableColumnFamilyOptions;
@@ -67,7 +70,7 @@ public final class RocksKeyValues implements KeyValues {
         cache = new LRUCache(CACHE_BYTES);
         bloom = new BloomFilter(BLOOM_BITS);
         writes = new WriteOptions().setDisableWAL(true);
-        options = new Options()
+        options = hintedOptions()
                 .setCreateIfMissing(true)
                 .setWriteBufferSize(WRITE_BUFFER_BYTES)
                 .setMaxWriteBufferNumber(3)
@@ -97,6 +100,19 @@ public final class RocksKeyValues implements KeyValues {
                     "expected to open the projections in %s, but failed: %s; if no other process has them open, remove the directory, and they are made again from the log"
                             .formatted(directory, e.getMessage()),
                     e);
+        }
+    }
+
+    /**
+     * The keys of a commit come in their order, so each is looked for from where the last one went, not from the top of the
+     * write buffer. Java has no setter for that.
+     */
+    private static Options hintedOptions() {
+        Properties hint = new Properties();
+        hint.setProperty("memtable_insert_with_hint_prefix_extractor", "capped:1");
+        try (DBOptions database = new DBOptions();
+                ColumnFamilyOptions family = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hint)) {
+            return new Options(database, family);
         }
     }
 
