@@ -60,7 +60,7 @@ final class PutGetBenchmark {
         conditions.put(
                 "processes",
                 "beacon up with 14 storage nodes; put and get each one, their start included; typed: done by beacon up,"
-                        + " the start of what asks it included; staying: all in one");
+                        + " the start of what asks it included, a get with short-circuit reads; staying: all in one");
         conditions.put("heap", "put, get: 256 MiB; up: 512 MiB");
         conditions.put("rebuilt_events", projections.events());
         conditions.put("pins", projections.pins());

@@ -6,6 +6,7 @@ import beacon.dht.bitswap.Bitswap;
 import beacon.dht.bitswap.BitswapLimits;
 import beacon.dht.bitswap.ProviderSource;
 import beacon.dht.bitswap.Session;
+import beacon.dht.blockstore.BlockHash;
 import beacon.dht.blockstore.Blockstore;
 import beacon.dht.kademlia.KadPeer;
 import beacon.dht.placement.PlaceOutcome;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -105,6 +107,21 @@ public final class BlockService implements AutoCloseable {
                     return new Placement(host, timeout).place(target.id(), cid, bytes);
                 })
                 .thenCompose(outcome -> outcome);
+    }
+
+    /**
+     * A block of the store for a reader in this process. It is hashed as one from the network is: the store may have compared
+     * only a checksum.
+     *
+     * @return empty when there is no good copy, or the service is closed; fails with what the disk failed with
+     */
+    public CompletableFuture<Optional<ByteString>> read(Cid cid) {
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> store.get(cid).filter(bytes -> BlockHash.matches(cid, bytes)), workers);
+        } catch (RejectedExecutionException closed) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
     }
 
     /** Runs something on the loop. */

@@ -1,16 +1,19 @@
 package beacon.node.cli;
 
+import beacon.dht.wire.PeerId;
 import beacon.index.client.BeaconClient;
 import beacon.index.client.ClientOptions;
 import beacon.index.tls.TlsFiles;
 import beacon.keys.client.Channels;
 import beacon.node.artifacts.FleetClient;
+import beacon.node.blocks.BlockService;
 import beacon.node.config.Endpoint;
 import beacon.node.introduction.Credentials;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -25,6 +28,16 @@ final class Connections implements AutoCloseable {
     private final Kept<BeaconClient> index = new Kept<>();
     private final Kept<FleetClient> fleet = new Kept<>();
     private final Kept<Channels> custodians = new Kept<>();
+    private final Map<PeerId, BlockService> localNodes;
+
+    /** Of a process without storage nodes. */
+    Connections() {
+        this(Map.of());
+    }
+
+    Connections(Map<PeerId, BlockService> localNodes) {
+        this.localNodes = localNodes;
+    }
 
     /** What a client is for. */
     private record Terms(List<Endpoint> endpoints, TlsFiles tls, List<Long> writtenMillis, Duration timeout) {
@@ -87,6 +100,11 @@ final class Connections implements AutoCloseable {
                         () -> FleetClient.open(Credentials.read(tls), timeout, BuildVersion.text()),
                         FleetClient::close)
                 .share();
+    }
+
+    /** The storage nodes that run in this process, and need no connection to be read. */
+    Map<PeerId, BlockService> localNodes() {
+        return localNodes;
     }
 
     /** Connections to custodians, which the caller closes. */

@@ -15,11 +15,13 @@ import beacon.keys.vault.SystemEntropy;
 import beacon.model.Cid;
 import beacon.node.artifacts.ArtifactException;
 import beacon.node.artifacts.ArtifactReader;
+import beacon.node.artifacts.BlockPeers;
 import beacon.node.artifacts.Catalogue;
 import beacon.node.artifacts.FleetClient;
 import beacon.node.artifacts.PayloadStream;
 import beacon.node.artifacts.Pin;
 import beacon.node.artifacts.RangeSource;
+import beacon.node.artifacts.ShortCircuit;
 import beacon.node.custody.KeyLog;
 import beacon.node.tree.TreeTally;
 import beacon.proto.v1.ResolveRequest;
@@ -113,7 +115,8 @@ final class GetVerb implements Callable<Integer> {
                     .header(manifest)
                     .orElseThrow(() -> new Failure("NO_HEADER", "expected a header of " + manifest + " on the log"));
             peers.know(catalogue.nodes());
-            ArtifactReader artifact = ArtifactReader.open(peers, pin, workers);
+            BlockPeers nodes = new ShortCircuit(peers, session.connections().localNodes(), session.timeout());
+            ArtifactReader artifact = ArtifactReader.open(nodes, pin, workers);
             String content = artifact.manifest().content();
             boolean isTree = content.equals(Manifest.TREE);
             if (!isTree && !archive && !content.equals(Manifest.BYTES)) {

@@ -1,5 +1,7 @@
 package beacon.node.cli;
 
+import beacon.dht.wire.PeerId;
+import beacon.node.blocks.BlockService;
 import beacon.node.hosted.CommandHost;
 import beacon.node.hosted.Request;
 import java.io.InputStream;
@@ -8,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Deque;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.slf4j.Logger;
@@ -28,15 +31,17 @@ final class HostedCommands implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostedCommands.class);
 
     private final InstantSource clock;
+    private final Map<PeerId, BlockService> localNodes;
     private final Deque<Connections> idle = new ConcurrentLinkedDeque<>();
 
-    private HostedCommands(InstantSource clock) {
+    private HostedCommands(InstantSource clock, Map<PeerId, BlockService> localNodes) {
         this.clock = clock;
+        this.localNodes = localNodes;
     }
 
     /** Takes commands from now on; none when there is no room for them. */
-    static AutoCloseable open(Path home, InstantSource clock) {
-        HostedCommands commands = new HostedCommands(clock);
+    static AutoCloseable open(Path home, InstantSource clock, Map<PeerId, BlockService> localNodes) {
+        HostedCommands commands = new HostedCommands(clock, localNodes);
         int most = (int) Math.round(Runtime.getRuntime().maxMemory() / HEAP_BYTES) - 1;
         if (most < 1) {
             return commands;
@@ -59,7 +64,7 @@ final class HostedCommands implements AutoCloseable {
             return OptionalInt.empty();
         }
         Connections last = idle.poll();
-        Connections connections = last == null ? new Connections() : last;
+        Connections connections = last == null ? new Connections(localNodes) : last;
         int exitCode = ExitCode.SOFTWARE;
         try {
             exitCode = BeaconCli.ofCluster(new Session(

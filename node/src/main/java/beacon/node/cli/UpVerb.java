@@ -1,6 +1,8 @@
 package beacon.node.cli;
 
+import beacon.dht.wire.PeerId;
 import beacon.index.tls.TlsFiles;
+import beacon.node.blocks.BlockService;
 import beacon.node.config.NodeConfig.MemberEntry;
 import beacon.node.daemon.LocalCluster;
 import beacon.node.daemon.LocalCustodians;
@@ -13,6 +15,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -93,18 +96,29 @@ final class UpVerb implements Runnable {
             LockSupport.parkNanos(POLL_NANOS);
             leader = cluster.leader();
         }
+        Map<PeerId, BlockService> localNodes = Map.of();
         if (storageNodes > 0) {
             err.println("beacon: starting " + LocalCustodians.CUSTODIANS + " custodians and " + storageNodes
                     + " storage nodes");
-            fleet.set(startFleet(cluster, home));
+            Fleet started = startFleet(cluster, home);
+            fleet.set(started);
+            localNodes = started.storage().blocks();
         }
-        commands.set(HostedCommands.open(home, session.clock()));
+        commands.set(HostedCommands.open(home, session.clock(), localNodes));
         print(cluster, home, leader.get());
         Shutdown.await(stopped);
     }
 
     /** Custodians with a key and storage nodes, each known to the log. */
-    private AutoCloseable startFleet(LocalCluster cluster, Path home) {
+    private record Fleet(LocalCustodians custodians, LocalStorage storage) implements AutoCloseable {
+        @Override
+        public void close() {
+            custodians.close();
+            storage.close();
+        }
+    }
+
+    private Fleet startFleet(LocalCluster cluster, Path home) {
         List<String> index = cluster.members().stream()
                 .map(member -> member.client().toString())
                 .toList();
@@ -131,10 +145,7 @@ final class UpVerb implements Runnable {
             while (!storage.isEnrolled()) {
                 LockSupport.parkNanos(POLL_NANOS);
             }
-            return () -> {
-                custodians.close();
-                storage.close();
-            };
+            return new Fleet(custodians, storage);
         } catch (RuntimeException e) {
             storage.close();
             throw e;

@@ -3,10 +3,12 @@ package beacon.node.daemon;
 import beacon.dht.kademlia.KadConfig;
 import beacon.dht.node.DhtLoop;
 import beacon.dht.wire.Multiaddr;
+import beacon.dht.wire.PeerId;
 import beacon.index.client.BeaconClient;
 import beacon.index.client.ClientOptions;
 import beacon.index.tls.TlsFiles;
 import beacon.node.artifacts.FleetClient;
+import beacon.node.blocks.BlockService;
 import beacon.node.config.StorageConfig;
 import beacon.node.introduction.Credentials;
 import beacon.node.storage.StorageNode;
@@ -19,6 +21,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Storage nodes in one process, each with its own directory, key and address, in seven failure domains. They share one
@@ -94,6 +98,11 @@ public final class LocalStorage implements AutoCloseable {
 
     public int count() {
         return nodes.size();
+    }
+
+    /** The blocks of each. */
+    public Map<PeerId, BlockService> blocks() {
+        return nodes.stream().collect(Collectors.toUnmodifiableMap(StorageNode::id, StorageNode::blocks));
     }
 
     /** Whether the log knows all of them. */
