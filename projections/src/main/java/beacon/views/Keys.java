@@ -14,11 +14,13 @@ public final class Keys {
         for (byte[] part : parts) {
             length += part.length;
         }
-        ByteBuffer key = ByteBuffer.allocate(length);
+        byte[] key = new byte[length];
+        int at = 0;
         for (byte[] part : parts) {
-            key.put(part);
+            System.arraycopy(part, 0, key, at, part.length);
+            at += part.length;
         }
-        return key.array();
+        return key;
     }
 
     /** Eight bytes that sort as the number, from 0 on. */

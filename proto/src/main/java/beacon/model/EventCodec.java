@@ -28,12 +28,7 @@ public final class EventCodec {
         return decode(parse(bytes));
     }
 
-    /**
-     * Reads the bytes of an admitted event as they were written.
-     *
-     * @throws IllegalArgumentException when they are not one; admission refuses those, so it is a bug or damage
-     */
-    public static beacon.proto.v1.Event parse(ByteString bytes) {
+    private static beacon.proto.v1.Event parse(ByteString bytes) {
         try {
             CodedInputStream in = bytes.newCodedInput();
             // Payloads are slices of the bytes, which never change.

@@ -37,19 +37,27 @@ final class ColumnPage {
     /** A page with this column alone; all of a page lie one after the other in their order. */
     static byte[] entry(long number, int column, KeptGroupOrBuilder group) {
         byte[] entry = new byte[ENTRY_BYTES];
-        entry(number, column, group, entry, 0);
+        entry(
+                number,
+                column,
+                new Shape(group.getGroup() == 0, group.getDataShards(), group.getParityShards()),
+                entry,
+                0);
         return entry;
     }
 
     /** Likewise, into an array. */
-    static void entry(long number, int column, KeptGroupOrBuilder group, byte[] into, int at) {
-        int place = ((int) (number & (GROUPS - 1)) << 1) | (group.getGroup() == 0 ? 1 : 0);
+    static void entry(long number, int column, Shape group, byte[] into, int at) {
+        int place = ((int) (number & (GROUPS - 1)) << 1) | (group.isManifest() ? 1 : 0);
         into[at] = (byte) (place >>> Byte.SIZE);
         into[at + 1] = (byte) place;
         into[at + 2] = (byte) column;
-        into[at + 3] = (byte) (group.getDataShards() - 1);
-        into[at + 4] = (byte) group.getParityShards();
+        into[at + 3] = (byte) (group.dataShards() - 1);
+        into[at + 4] = (byte) group.parityShards();
     }
+
+    /** What an entry says of its group. */
+    record Shape(boolean isManifest, int dataShards, int parityShards) {}
 
     int size() {
         return entries.length / ENTRY_BYTES;

@@ -29,8 +29,8 @@ final class GroupPages {
 
     private GroupPages() {}
 
-    /** Adds the group with the next number. */
-    static void append(ViewState state, long number, KeptGroup group) {
+    /** Adds the group with the next number, as the bytes of a {@link KeptGroup}. */
+    static void append(ViewState state, long number, byte[] group) {
         if (number % GROUPS == 0) {
             state.add(key(number), entry(number, group));
         } else {
@@ -40,7 +40,7 @@ final class GroupPages {
 
     /** Changes a group that is there. */
     static void replace(ViewState state, long number, KeptGroup group) {
-        splice(state, number, entry(number, group));
+        splice(state, number, entry(number, group.toByteArray()));
     }
 
     /** Removes a group that is there. */
@@ -109,8 +109,7 @@ final class GroupPages {
     }
 
     /** The length fits: a group has at most 256 columns, each with two numbers. */
-    private static byte[] entry(long number, KeptGroup group) {
-        byte[] value = group.toByteArray();
+    private static byte[] entry(long number, byte[] value) {
         return ByteBuffer.allocate(HEADER_BYTES + value.length)
                 .put((byte) (number % GROUPS))
                 .putChar((char) value.length)

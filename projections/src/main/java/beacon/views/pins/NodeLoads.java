@@ -23,49 +23,32 @@ final class NodeLoads implements Draft {
     /** Columns that there is room for at first. */
     private static final int FEW = 16;
 
+    /** A power of two. */
+    private static final int SLOTS = 2_048;
+
     private final ViewState state;
-    private final Map<Id, NodeLoad> nodes = new LinkedHashMap<>();
+    private final Map<ByteString, NodeLoad> nodes = new LinkedHashMap<>();
 
-    /** An id in an array of its own, which compares several bytes at once; each column of each pin asks for one. */
-    private static final class Id {
-        private final byte[] bytes;
-
-        Id(byte[] bytes) {
-            this.bytes = bytes;
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Id that && Arrays.equals(bytes, that.bytes);
-        }
-
-        @Override
-        public int hashCode() {
-            // An id ends in a key or a digest.
-            return bytes.length < Integer.BYTES ? 0 : ByteBuffer.wrap(bytes).getInt(bytes.length - Integer.BYTES);
-        }
-    }
+    /** By the last bytes of their ids, which are of a key or a digest; of two in one slot the one that was asked for last. */
+    private final @Nullable NodeLoad[] recent = new NodeLoad[SLOTS];
 
     NodeLoads(ViewState state) {
         this.state = state;
     }
 
-    NodeLoad[] of(List<ByteString> ids) {
-        NodeLoad[] loads = new NodeLoad[ids.size()];
-        for (int i = 0; i < loads.length; i++) {
-            loads[i] = of(ids.get(i));
+    /** The node whose id is a part of an array; each node of each pin is asked for, so mostly nothing is copied or hashed. */
+    NodeLoad of(byte[] bytes, int from, int to) {
+        int slot = to - from < 2 ? 0 : ((bytes[to - 2] << Byte.SIZE) ^ bytes[to - 1]) & (SLOTS - 1);
+        NodeLoad known = recent[slot];
+        if (known == null || !Arrays.equals(known.id, 0, known.id.length, bytes, from, to)) {
+            known = of(ByteString.copyFrom(bytes, from, to - from));
+            recent[slot] = known;
         }
-        return loads;
+        return known;
     }
 
     NodeLoad of(ByteString node) {
-        Id id = new Id(node.toByteArray());
-        NodeLoad known = nodes.get(id);
-        if (known == null) {
-            known = new NodeLoad(state, ByteString.copyFrom(id.bytes));
-            nodes.put(id, known);
-        }
-        return known;
+        return nodes.computeIfAbsent(node, id -> new NodeLoad(state, id));
     }
 
     /** All columns of these groups go, whose numbers follow one another; each page is changed once. */
@@ -101,6 +84,7 @@ final class NodeLoads implements Draft {
     static final class NodeLoad {
         private final ViewState state;
         private final ByteString node;
+        private final byte[] id;
         private final byte[] key;
         private long columns;
         private long bytes;
@@ -117,6 +101,7 @@ final class NodeLoads implements Draft {
         NodeLoad(ViewState state, ByteString node) {
             this.state = state;
             this.node = node;
+            this.id = node.toByteArray();
             this.key = PinKeys.load(node);
             byte[] known = state.get(key);
             if (known != null) {
@@ -140,7 +125,7 @@ final class NodeLoads implements Draft {
         }
 
         /** A column of the newest group, which comes after all others. */
-        void append(long group, int column, KeptGroupOrBuilder of) {
+        void append(long group, int column, ColumnPage.Shape of, long columnBytes) {
             long page = ColumnPage.of(group);
             if (page != newestPage) {
                 writeAppended();
@@ -152,7 +137,7 @@ final class NodeLoads implements Draft {
             ColumnPage.entry(group, column, of, appended, appendedBytes);
             appendedBytes += ColumnPage.ENTRY_BYTES;
             columns++;
-            bytes += of.getColumnBytes();
+            bytes += columnBytes;
         }
 
         private void writeAppended() {

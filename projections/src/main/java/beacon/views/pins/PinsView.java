@@ -3,12 +3,9 @@ package beacon.views.pins;
 import beacon.model.Event;
 import beacon.model.Event.ShardFaulted;
 import beacon.model.Event.ShardMoved;
-import beacon.model.EventCodec;
 import beacon.proto.v1.GroupState;
 import beacon.proto.v1.KeptGroup;
-import beacon.proto.v1.PinPlaced;
 import beacon.proto.v1.PinState;
-import beacon.proto.v1.ShardGroup;
 import beacon.views.Keys;
 import beacon.views.LogEntry;
 import beacon.views.MessageValues;
@@ -50,7 +47,7 @@ public final class PinsView implements View {
             return;
         }
         if (entry.eventType() == beacon.proto.v1.Event.PIN_PLACED_FIELD_NUMBER) {
-            placed(entry, EventCodec.parse(entry.bytes()).getPinPlaced(), state);
+            placed(entry, new PlacedPin(entry.bytes()), state);
             return;
         }
         state.writeDraft();
@@ -64,37 +61,33 @@ public final class PinsView implements View {
         }
     }
 
-    private static void placed(LogEntry entry, PinPlaced placed, ViewState state) {
-        ByteString manifest = placed.getManifestCid();
+    private static void placed(LogEntry entry, PlacedPin placed, ViewState state) {
+        ByteString manifest = placed.manifest();
         if (entry.revision() > 1) {
             // At the first entry under its address nothing can be there, and to look for that would cost most of this.
             state.writeDraft();
             find(state, manifest).ifPresent(before -> released(before, state));
         }
         long first = nextNumber(state);
-        state.put(PinKeys.nextNumber(), Keys.of(first + placed.getGroupsCount()));
+        state.put(PinKeys.nextNumber(), Keys.of(first + placed.groups().size()));
         // Of a pin that is new nothing else is there yet, either.
         state.add(PinKeys.pin(manifest), newPin(entry, placed, first).toByteArray());
-        NodeLoad[] nodes =
-                state.draft(NodeLoads.class, () -> new NodeLoads(state)).of(placed.getNodesList());
-        for (int index = 0; index < placed.getGroupsCount(); index++) {
-            ShardGroup group = placed.getGroups(index);
-            KeptGroup.Builder kept = KeptGroup.newBuilder()
-                    .setManifestCid(manifest)
-                    .setGroup(index)
-                    .setDataShards(group.getDataShards())
-                    .setParityShards(group.getParityShards())
-                    .setBlocks(group.getBlocks())
-                    .setColumnBytes(group.getColumnBytes());
-            addColumns(first + index, group, nodes, kept);
-            add(first + index, kept.build(), state);
+        NodeLoad[] nodes = placed.nodes(state.draft(NodeLoads.class, () -> new NodeLoads(state)));
+        long number = first;
+        for (PlacedGroup group : placed.groups()) {
+            byte[] kept = group.kept(manifest, group.addColumns(number, nodes));
+            GroupPages.append(state, number, kept);
+            if (!group.isWhole()) {
+                state.add(PinKeys.endangered(number), kept);
+            }
+            number++;
         }
     }
 
-    private static PinState newPin(LogEntry entry, PinPlaced placed, long firstNumber) {
+    private static PinState newPin(LogEntry entry, PlacedPin placed, long firstNumber) {
         return PinState.newBuilder()
-                .setManifestCid(placed.getManifestCid())
-                .setGroups(placed.getGroupsCount())
+                .setManifestCid(placed.manifest())
+                .setGroups(placed.groups().size())
                 .setFirstNumber(firstNumber)
                 .setRevision(entry.revision())
                 .setPlacedSequence(entry.sequence())
@@ -104,31 +97,10 @@ public final class PinsView implements View {
                 .build();
     }
 
-    /** A method of its own: at the end of a long one the compiler has no room left to inline what each column calls. */
-    private static void addColumns(long number, ShardGroup group, NodeLoad[] nodes, KeptGroup.Builder kept) {
-        for (int column = 0; column < group.getColumnsCount(); column++) {
-            int place = group.getColumns(column);
-            if (place == 0) {
-                kept.addNodes(0);
-            } else {
-                NodeLoad node = nodes[place - 1];
-                node.append(number, column, kept);
-                kept.addNodes(node.number());
-            }
-        }
-    }
-
     /** The number that the next group gets. */
     static long nextNumber(StateReader state) {
         byte[] known = state.get(PinKeys.nextNumber());
         return known == null ? 0 : Keys.lastLong(known);
-    }
-
-    private static void add(long number, KeptGroup group, ViewState state) {
-        GroupPages.append(state, number, group);
-        if (!isWhole(group)) {
-            state.add(PinKeys.endangered(number), group.toByteArray());
-        }
     }
 
     private static void moved(LogEntry entry, ShardMoved moved, ViewState state) {

@@ -82,7 +82,7 @@ class GroupPagesTest {
                     .addAllFaultedBlocks(columns)
                     .build();
             if (entry.sequence() <= STEPS && random.nextBoolean()) {
-                GroupPages.append(state, next, group);
+                GroupPages.append(state, next, group.toByteArray());
                 expected.put(next++, group);
             } else if (!expected.isEmpty()) {
                 long number = List.copyOf(expected.keySet()).get(random.nextInt(expected.size()));
